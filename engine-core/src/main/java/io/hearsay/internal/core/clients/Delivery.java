@@ -5,12 +5,14 @@ import java.util.ArrayDeque;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.WorkBudget;
+import io.hearsay.internal.core.journal.JournalCursor;
 import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.membership.MemberChange;
 import io.hearsay.internal.core.membership.MemberSource;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.rings.SelectionDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -30,6 +32,9 @@ final class Delivery
     private final DeliveryRing ring;
     private final MemberSource members;
     private final TopicFilter topics;
+
+    /** Is null unless the client can change its selection. */
+    private final BroadcastFilter filter;
 
     /** Is null unless the client tracks the journal. */
     private final JournalMarks marks;
@@ -61,15 +66,17 @@ final class Delivery
         final DeliveryRing ring,
         final MemberSource members,
         final TopicFilter topics,
-        final JournalMarks marks)
+        final JournalCursor journal)
     {
         budget = env.budget();
-        this.marks = marks;
         this.log = log;
         this.ring = ring;
         this.members = members;
         this.topics = topics;
         buffer = log.buffer();
+        filter = port.selection() == null ? null : new BroadcastFilter(port.selection(), buffer);
+        marks = journal != null && port.tracksJournal() ?
+            new JournalMarks(env.clock(), journal, ring, this::selectionVersion) : null;
         clientId = port.id();
         deliversLocal = port.deliversLocal();
         omitsBroadcasts = port.replays();
@@ -212,9 +219,11 @@ final class Delivery
         final boolean isHistory = cursor.position() < attachedAt;
         int entry = BatchFlyweight.skipEntries(buffer, batch + BatchFlyweight.HEADER_LENGTH, passedCount);
         final long ringPosition = ring.position();
+        final boolean isFiltered = isFiltered(batch);
         while (passedCount < count)
         {
-            final int run = topics.isAll() ? count - passedCount : countRun(batch, entry, count - passedCount);
+            final int run =
+                topics.isAll() && !isFiltered ? count - passedCount : countRun(batch, entry, count, isFiltered);
             final int written = run == 0 ? 0 : ring.writeEntries(buffer, record, passedCount, entry, run, isHistory);
             if (run > 0 && written == 0)
             {
@@ -238,32 +247,47 @@ final class Delivery
         return true;
     }
 
-    /** Returns the number of consecutive entries to whose topics the client subscribes. */
-    private int countRun(final int batch, final int first, final int limit)
+    /** Returns the number of consecutive entries that the client wants, from the first that has not been passed. */
+    private int countRun(final int batch, final int first, final int count, final boolean isFiltered)
     {
-        int run = 0;
-        for (int entry = first; run < limit && isSubscribed(batch, entry); run++)
+        int index = passedCount;
+        for (int entry = first; index < count && isWanted(batch, index, entry, isFiltered); index++)
         {
             entry = BatchFlyweight.skipEntries(buffer, entry, 1);
         }
-        return run;
+
+        return index - passedCount;
     }
 
     private int countUndelivered(final int batch)
     {
+        final boolean isFiltered = isFiltered(batch);
         int count = 0;
         int entry = batch + BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < BatchFlyweight.count(buffer, batch); i++)
         {
-            count += i >= passedCount && isSubscribed(batch, entry) ? 1 : 0;
+            count += i >= passedCount && isWanted(batch, i, entry, isFiltered) ? 1 : 0;
             entry = BatchFlyweight.skipEntries(buffer, entry, 1);
         }
+
         return count;
     }
 
-    private boolean isSubscribed(final int batch, final int entry)
+    /** The client gets every point-to-point message, because it reports those that have no subscriber. */
+    private boolean isFiltered(final int batch)
     {
-        return topics.isSubscribed(BatchFlyweight.entryTopic(buffer, batch, entry));
+        return selectionVersion() != SelectionDescriptor.ALL_TOPICS && !BatchFlyweight.isPointToPoint(buffer, batch);
+    }
+
+    private long selectionVersion()
+    {
+        return filter == null ? SelectionDescriptor.ALL_TOPICS : filter.version();
+    }
+
+    private boolean isWanted(final int batch, final int index, final int entry, final boolean isFiltered)
+    {
+        return (topics.isAll() || topics.isSubscribed(BatchFlyweight.entryTopic(buffer, batch, entry))) &&
+            (!isFiltered || filter.accepts(batch, index, entry));
     }
 
     private boolean writeEvent(final int record)

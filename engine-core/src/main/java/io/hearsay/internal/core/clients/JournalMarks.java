@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.clients;
 
+import java.util.function.LongSupplier;
+
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.journal.JournalCursor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
@@ -7,6 +9,8 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
 /**
  * Writes journal positions into one client's delivery ring. The broadcasts before such a <em>mark</em> are those that
  * the journal has before that position. Marks pause while the journal is behind the client.
+ * <p>
+ * A change of the client's selection causes a mark at once. Up to that mark, a new subscription must read the journal.
  */
 final class JournalMarks
 {
@@ -16,24 +20,31 @@ final class JournalMarks
     private final CycleClock clock;
     private final JournalCursor journal;
     private final DeliveryRing ring;
+    private final LongSupplier selectionVersion;
 
     /** The log position at which the next mark belongs, or {@link #NONE}. */
     private long logPosition = NONE;
     private long journalPosition;
     private long writtenPosition = NONE;
+    private long writtenVersion;
     private long dueNs;
 
-    JournalMarks(final CycleClock clock, final JournalCursor journal, final DeliveryRing ring)
+    JournalMarks(
+        final CycleClock clock,
+        final JournalCursor journal,
+        final DeliveryRing ring,
+        final LongSupplier selectionVersion)
     {
         this.clock = clock;
         this.journal = journal;
         this.ring = ring;
+        this.selectionVersion = selectionVersion;
     }
 
     /** Writes the mark that belongs before a log position, if any. Returns false if the ring is full. */
     boolean write(final long position)
     {
-        if (logPosition < position && clock.nowNs() >= dueNs && hasNewPosition())
+        if (logPosition < position && clock.nowNs() >= dueNs())
         {
             logPosition = journal.logPosition();
             journalPosition = journal.journalPosition();
@@ -43,12 +54,14 @@ final class JournalMarks
             return true;
         }
 
-        final int at = ring.tryClaim(DeliveryDescriptor.MARK_TYPE_ID, Long.BYTES);
+        final int at = ring.tryClaim(DeliveryDescriptor.MARK_TYPE_ID, DeliveryDescriptor.MARK_LENGTH);
         if (at == DeliveryRing.FULL)
         {
             return false;
         }
+        writtenVersion = selectionVersion.getAsLong();
         ring.buffer().putLong(at, journalPosition);
+        ring.buffer().putLong(at + DeliveryDescriptor.MARK_VERSION_OFFSET, writtenVersion);
         ring.commit();
         writtenPosition = journalPosition;
         logPosition = NONE;
@@ -59,12 +72,20 @@ final class JournalMarks
     /** Returns the time at which a client that has received everything is due a mark. */
     long deadlineNs()
     {
-        return hasNewPosition() && journal.lag() == 0 ? dueNs : CycleClock.NEVER;
+        return journal.lag() == 0 ? dueNs() : CycleClock.NEVER;
     }
 
-    /** A mark after unrecorded skipped messages would remove a subscription's record of processing them. */
-    private boolean hasNewPosition()
+    private long dueNs()
     {
-        return journal.journalPosition() != writtenPosition && !journal.isSkipping();
+        // A mark after unrecorded skipped messages would remove a subscription's record of processing them.
+        if (journal.isSkipping())
+        {
+            return CycleClock.NEVER;
+        }
+        if (selectionVersion.getAsLong() != writtenVersion)
+        {
+            return clock.nowNs();
+        }
+        return journal.journalPosition() == writtenPosition ? CycleClock.NEVER : dueNs;
     }
 }

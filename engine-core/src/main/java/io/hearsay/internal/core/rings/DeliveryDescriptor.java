@@ -86,9 +86,13 @@ public final class DeliveryDescriptor
 
     /**
      * Record type of a journal position (8 bytes, native byte order). The journal has the broadcasts that precede this
-     * record before that position, and the following ones after it.
+     * record before that position, and the following ones after it. If the engine applies the client's
+     * {@linkplain SelectionDescriptor selection}, a version follows (8 bytes). It applies at least that version to the
+     * following broadcasts.
      */
     public static final int MARK_TYPE_ID = 16;
+    public static final int MARK_VERSION_OFFSET = Long.BYTES;
+    public static final int MARK_LENGTH = MARK_VERSION_OFFSET + Long.BYTES;
 
     /**
      * Record type of a membership event. The fields, in native byte order, are the node ID (8 bytes), the time of the

@@ -2,6 +2,7 @@ package io.hearsay.internal.core.spi;
 
 import java.util.List;
 
+import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
@@ -91,6 +92,15 @@ public interface ClientPort
      * nor loss reports.
      */
     default int[] topics()
+    {
+        return null;
+    }
+
+    /**
+     * Returns the memory in which the client restricts its broadcasts further while it runs, or null if it has none.
+     * See {@link io.hearsay.internal.core.rings.SelectionDescriptor}. The contents are not trusted.
+     */
+    default UnsafeBuffer selection()
     {
         return null;
     }

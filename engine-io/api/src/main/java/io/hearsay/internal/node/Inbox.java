@@ -3,6 +3,7 @@ package io.hearsay.internal.node;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.core.wire.TopicPrefix;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.node.cache.CacheLease;
 import io.hearsay.internal.node.cache.Invalidations;
@@ -49,6 +50,8 @@ final class Inbox implements Component, MessageHandler
         this.subscriptions = subscriptions;
         this.invalidations = invalidations;
         lease = invalidations.lease();
+        // The notice of a departure also concerns the caches that this node creates later.
+        client.selection().addPrefix(TopicPrefix.CACHE_PREFIX);
     }
 
     /** Returns true if the latest poll has read everything that the engine had delivered. */
@@ -64,6 +67,7 @@ final class Inbox implements Component, MessageHandler
         // publishes needs space in the log. A poll without messages still detects requests that have timed out.
         final boolean isFull = mailboxes.excess() >= mailboxes.budget() / 2;
         limit = isFull || lifecycle.failure() instanceof OutOfMemoryError ? 0 : POLL_LIMIT;
+        client.selection().follow(client.connection());
         lease.beforePoll(nowNs);
         try
         {

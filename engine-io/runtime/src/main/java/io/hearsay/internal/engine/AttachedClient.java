@@ -12,6 +12,7 @@ import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.HeartbeatMonitor;
 import io.hearsay.internal.shm.PublicationMemory;
 import org.agrona.collections.LongArrayList;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
@@ -243,6 +244,12 @@ final class AttachedClient implements ClientPort
     public int[] topics()
     {
         return file.topics();
+    }
+
+    @Override
+    public UnsafeBuffer selection()
+    {
+        return file.selection();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.hearsay.internal.shm;
 
+import io.hearsay.internal.core.rings.SelectionDescriptor;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
@@ -92,9 +93,11 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |            awaited events, which the engine clears            |
  *  +---------------------------------------------------------------+
- *  |                              ...  to offset 1024              |
+ *  |                              ...  to offset 960               |
  *  +---------------------------------------------------------------+
- *  |   topics, four bytes each, at most 256                       ...
+ *  |   with a topic count of -1: the selection, to offset 2048    ...
+ *  +---------------------------------------------------------------+
+ *  |   otherwise from offset 1024: at most 256 topics of 4 bytes  ...
  *  +---------------------------------------------------------------+
  *  |                              ...  to offset 2048              |
  *  +---------------------------------------------------------------+
@@ -109,7 +112,8 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  * </pre>
  * The engine writes the fields from offset 128 to 255, the positions, minMembers and the {@link ReceiptHistory}. The
  * client writes all other fields. The system clock can jump, so the engine checks only whether the heartbeat timestamp
- * changes, not how old it is.
+ * changes, not how old it is. A client that leaves the {@linkplain SelectionDescriptor selection} zeroed receives all
+ * topics, and so does any client of an engine that ignores it.
  * <p>
  * A ring header is a page that the engine writes. It has the ring's positions and receipt history at the same offsets
  * as above. The header of the point-to-point ring also has the number of congested destinations at offset 896, and
@@ -150,6 +154,7 @@ public final class ClientFileDescriptor
     public static final int TOPICS_OFFSET = 16 * BitUtil.CACHE_LINE_LENGTH;
     public static final int MAX_TOPICS = 256;
     public static final int RECEIPT_HISTORY_OFFSET = TOPICS_OFFSET + MAX_TOPICS * Integer.BYTES;
+    public static final int SELECTION_OFFSET = RECEIPT_HISTORY_OFFSET - SelectionDescriptor.LENGTH;
     public static final int CONGESTED_COUNT_OFFSET = 14 * BitUtil.CACHE_LINE_LENGTH;
     public static final int CONGESTED_OFFSET = TOPICS_OFFSET;
 

@@ -13,6 +13,7 @@ import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.delivery.DeliveryContext;
 import io.hearsay.internal.client.delivery.JournalReplay;
 import io.hearsay.internal.client.delivery.MessageReader;
+import io.hearsay.internal.core.rings.SelectionDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.host.Host;
@@ -298,6 +299,38 @@ public final class ClientConnection implements Publication.Connection, AutoClose
         if (enter())
         {
             file.undeliveredCount(count);
+            exit();
+        }
+    }
+
+    /** Changes a bit of the {@linkplain SelectionDescriptor selection}. One thread at a time may call this method. */
+    public void select(final int bit, final boolean isSet)
+    {
+        if (enter())
+        {
+            final int offset = SelectionDescriptor.wordOffset(bit);
+            final long others = file.selection().getLong(offset) & ~(1L << bit);
+            file.selection().putLongRelease(offset, isSet ? others | 1L << bit : others);
+            exit();
+        }
+    }
+
+    /** Publishes the changes of the selection. */
+    public void selectionVersion(final long version)
+    {
+        if (enter())
+        {
+            file.selection().putLongVolatile(SelectionDescriptor.VERSION_OFFSET, version);
+            exit();
+        }
+    }
+
+    /** Makes a sleeping engine notice a new version of the selection. */
+    public void wakeEngine()
+    {
+        if (enter())
+        {
+            link.wakeEngine();
             exit();
         }
     }

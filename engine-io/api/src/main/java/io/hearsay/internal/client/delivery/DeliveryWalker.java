@@ -207,7 +207,9 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         }
         if (typeId == DeliveryDescriptor.MARK_TYPE_ID && length >= Long.BYTES)
         {
-            mark.onMark(buffer.getLong(index));
+            // An engine that writes no version delivers every topic.
+            mark.onMark(buffer.getLong(index), length < DeliveryDescriptor.MARK_LENGTH ?
+                Long.MAX_VALUE : buffer.getLong(index + DeliveryDescriptor.MARK_VERSION_OFFSET));
             return Action.CONTINUE;
         }
         if (remaining <= 0)

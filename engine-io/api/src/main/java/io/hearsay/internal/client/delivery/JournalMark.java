@@ -8,6 +8,7 @@ public final class JournalMark
 
     private long position = UNKNOWN;
     private boolean isCurrent;
+    private long selectionVersion;
 
     /** Returns a position before which the journal has no broadcast that the client has yet to receive. */
     public long position()
@@ -21,8 +22,15 @@ public final class JournalMark
         return isCurrent;
     }
 
-    void onMark(final long newPosition)
+    /** Returns true if the engine applies at least a version of the client's selection after this mark. */
+    public boolean followsSelection(final long version)
     {
+        return selectionVersion >= version;
+    }
+
+    void onMark(final long newPosition, final long version)
+    {
+        selectionVersion = version;
         position = newPosition;
         isCurrent = true;
     }

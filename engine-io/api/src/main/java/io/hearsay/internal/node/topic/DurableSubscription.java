@@ -236,7 +236,7 @@ final class DurableSubscription
         {
             subscribedMs = source.host.time();
         }
-        final boolean isRecovered = hasCaughtUp && redeliveryEnd.search(source.currentMark());
+        final boolean isRecovered = hasCaughtUp && source.search(redeliveryEnd);
         // The mailbox of a closed subscription is empty too, so the order of these checks matters.
         if (!subscription.mailbox.isBusy() && !subscription.isStopped())
         {

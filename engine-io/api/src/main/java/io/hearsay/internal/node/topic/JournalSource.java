@@ -112,7 +112,16 @@ public final class JournalSource
     void findEnd(final Replay replay)
     {
         openEnded.add(replay);
+        client.connection().wakeEngine();
         client.wakePoller();
+    }
+
+    /** Continues a search, and returns true if it is complete. Only the conductor may call this method. */
+    boolean search(final NextMark next)
+    {
+        // An attached node reports a gap for the end of its engine, which covers the messages after the last mark.
+        final boolean isDetached = ownJournal == null && client.connection().isOver();
+        return next.search(currentMark(), isDetached ? 0 : client.selection().version());
     }
 
     /** Passes a gap to the node's gap listeners and error handler. */
@@ -131,7 +140,7 @@ public final class JournalSource
         }
         if (!openEnded.isEmpty())
         {
-            openEnded.removeIf(replay -> replay.findEnd(currentMark()));
+            openEnded.removeIf(Replay::findEnd);
         }
     }
 }

@@ -79,9 +79,9 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
     }
 
     /** Lets the conductor search for the end of the replay. Returns true if no further call is needed. */
-    boolean findEnd(final JournalMark mark)
+    boolean findEnd()
     {
-        return end.search(mark) || isDone();
+        return source.search(end) || isDone();
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.hearsay.engine.TopicName;
+import io.hearsay.internal.client.TopicSelection;
 import io.hearsay.internal.pacing.TopicSelector;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -20,13 +21,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the subscriptions of a message. Adding or removing a subscription takes constant time. The first search for a
  * topic after such a change takes one lookup for the name and one for each distinct length of the prefixes, and its
- * result is cached. Thread-safe, except that only the {@code Conductor} may search.
+ * result is cached. The index also keeps the node's {@link TopicSelection} current. Thread-safe, except that only the
+ * {@code Conductor} may search.
  */
 @NullMarked
 final class SubscriptionIndex
 {
     /** The number of cached routes beyond one for each subscription. Any number of topics can match a prefix. */
     static final int MAX_EXTRA_ROUTES = 4_096;
+
+    private final TopicSelection selection;
 
     @GuardedBy("this")
     private final Map<String, Set<TopicSubscription>> byName = new LinkedHashMap<>();
@@ -45,11 +49,17 @@ final class SubscriptionIndex
     {
     }
 
+    SubscriptionIndex(final TopicSelection selection)
+    {
+        this.selection = selection;
+    }
+
     synchronized void add(final TopicSubscription subscription)
     {
         final TopicSelector selector = subscription.selector;
         mapOf(selector).computeIfAbsent(selector.text(), ignore -> new LinkedHashSet<>(2)).add(subscription);
         onChanged(selector, 1);
+        selection.add(selector);
     }
 
     synchronized void remove(final TopicSubscription subscription)
@@ -63,6 +73,7 @@ final class SubscriptionIndex
                 mapOf(selector).remove(selector.text());
             }
             onChanged(selector, -1);
+            selection.remove(selector);
         }
     }
 

@@ -14,6 +14,7 @@ import io.hearsay.SubscriptionOptions;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.TopicName;
+import io.hearsay.internal.client.TopicSelection;
 import io.hearsay.internal.client.delivery.DeliveredHeader;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.journal.StoredPosition;
@@ -42,7 +43,7 @@ public final class Subscriptions implements MessageHandler
     private final TopicSubscription.Context context;
     private final DurableSubscriptions journal;
 
-    private final SubscriptionIndex subscribers = new SubscriptionIndex();
+    private final SubscriptionIndex subscribers;
     private final SlowGroup group;
 
     /** The subscriptions that may have a {@link MessageRun}. */
@@ -62,11 +63,15 @@ public final class Subscriptions implements MessageHandler
     private long slowUntilNs;
 
     public Subscriptions(
-        final Registrations registrations, final TopicSubscription.Context context, final DurableSubscriptions journal)
+        final Registrations registrations,
+        final TopicSubscription.Context context,
+        final DurableSubscriptions journal,
+        final TopicSelection selection)
     {
         this.journal = journal;
         this.registrations = registrations;
         this.context = context;
+        subscribers = new SubscriptionIndex(selection);
         group = new SlowGroup(context, subscribers);
         maxRunLength = context.mailboxes().smallLength() / 2;
     }
