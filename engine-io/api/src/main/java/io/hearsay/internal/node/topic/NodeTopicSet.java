@@ -41,12 +41,7 @@ public final class NodeTopicSet<T> implements TopicSet<T>
 
     static <T> Encoding<T> encodingOf(final String topic, final Codec<T> codec)
     {
-        return new Encoding<>(codec, () -> describeMessage(topic));
-    }
-
-    static String describeMessage(final String topic)
-    {
-        return "a message on topic \"" + topic + "\"";
+        return new Encoding<>(codec, () -> TopicListener.describeMessage(topic));
     }
 
     @Override

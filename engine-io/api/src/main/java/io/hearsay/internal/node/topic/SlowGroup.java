@@ -168,7 +168,7 @@ final class SlowGroup
         Episode()
         {
             final String key = context.rates().newGroupKey();
-            throttle = new Throttle(this, context, key);
+            throttle = new Throttle(this, context.mailboxes(), context.rates(), key);
             topics = new GroupTopics(context.rates(), key);
         }
 

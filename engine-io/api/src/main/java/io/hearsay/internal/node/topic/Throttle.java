@@ -64,11 +64,11 @@ final class Throttle
         boolean isBusy();
     }
 
-    Throttle(final Backlog backlog, final TopicSubscription.Context context, final String key)
+    Throttle(final Backlog backlog, final Mailboxes mailboxes, final TopicRates rates, final String key)
     {
         this.backlog = backlog;
-        mailboxes = context.mailboxes();
-        rates = context.rates();
+        this.mailboxes = mailboxes;
+        this.rates = rates;
         this.key = key;
         agedNs = mailboxes.clockNs();
     }

@@ -31,7 +31,7 @@ final class TopicListener<T>
     {
         this.listener = listener;
         this.interceptors = interceptors;
-        encoding = new Encoding<>(codec, () -> NodeTopicSet.describeMessage(topic));
+        encoding = new Encoding<>(codec, () -> describeMessage(topic));
     }
 
     /** Decodes a message, or throws a {@link CodecException}. */
@@ -50,5 +50,10 @@ final class TopicListener<T>
         final Interceptor interceptor = interceptors.get();
         return interceptor == null ?
             listener.apply(message) : interceptor.receive(false, message, () -> listener.apply(message));
+    }
+
+    static String describeMessage(final String topic)
+    {
+        return "a message on topic \"" + topic + "\"";
     }
 }

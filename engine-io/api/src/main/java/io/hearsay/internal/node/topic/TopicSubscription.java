@@ -425,7 +425,8 @@ public final class TopicSubscription
         if (isNew)
         {
             throttle = new Throttle(
-                new MailboxBacklog(mailbox, context.mailboxes), context, context.rates.newKey(selector));
+                new MailboxBacklog(mailbox, context.mailboxes), context.mailboxes(), context.rates(),
+                context.rates.newKey(selector));
             polledLength = mailbox.processedLength();
         }
         throttle.onMessages(run);
