@@ -15,10 +15,10 @@ import org.jspecify.annotations.NullMarked;
  * {@linkplain #retain() retained}. Not thread-safe.
  */
 @NullMarked
-public final class Payload
+public class Payload
 {
     private final DirectBuffer prefix;
-    private final UnsafeBuffer value;
+    private byte[] value;
     private boolean isRetained;
 
     /**
@@ -29,7 +29,7 @@ public final class Payload
     public Payload(final DirectBuffer prefix, final byte[] value)
     {
         this.prefix = prefix;
-        this.value = new UnsafeBuffer(value);
+        this.value = value;
     }
 
     /** Encodes the prefix of a message on a named topic or endpoint. */
@@ -49,27 +49,27 @@ public final class Payload
         return prefix;
     }
 
-    public DirectBuffer prefix()
+    public final DirectBuffer prefix()
     {
         return prefix;
     }
 
-    public DirectBuffer value()
+    public final byte[] value()
     {
         return value;
     }
 
-    public int length()
+    public final int length()
     {
-        return prefix.capacity() + value.capacity();
+        return prefix.capacity() + value.length;
     }
 
     /** Replaces the borrowed value with a copy, unless that has already been done. */
-    public void retain()
+    public final void retain()
     {
         if (!isRetained)
         {
-            value.wrap(value.byteArray().clone());
+            value = value.clone();
             isRetained = true;
         }
     }

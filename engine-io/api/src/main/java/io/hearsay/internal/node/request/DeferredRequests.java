@@ -27,7 +27,7 @@ final class DeferredRequests<R>
 
     synchronized boolean mustWait(final long requesterId)
     {
-        return byRequester.containsKey(requesterId) || isCongested.test(requesterId);
+        return !byRequester.isEmpty() && byRequester.containsKey(requesterId) || isCongested.test(requesterId);
     }
 
     /** Adds a request, unless the waiting requests have reached a limit in bytes. */

@@ -41,6 +41,7 @@ import io.hearsay.internal.node.send.FairQueue;
 import io.hearsay.internal.node.send.FutureLimit;
 import io.hearsay.internal.node.send.Operations;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /** Selects the destinations of requests, sends the requests and converts their outcomes to futures. Thread-safe. */
 public final class Requester
@@ -121,7 +122,7 @@ public final class Requester
         {
             final long remainingNs = remainingNs(request);
             queuedNs = request.timeoutNs - remainingNs;
-            final DirectBuffer value = request.payload.value();
+            final DirectBuffer value = new UnsafeBuffer(request.payload.value());
             return client.requests().request(
                 member.nodeId(), request.payload.prefix(), value, 0, value.capacity(), request.name.number(),
                 remainingNs, this);

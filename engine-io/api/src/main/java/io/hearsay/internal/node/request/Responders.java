@@ -69,6 +69,9 @@ public final class Responders implements MessageHandler
     private Set<Long> notified;
     private boolean isDraining;
 
+    /** The endpoint of the latest request, or null. Comparing a name is much cheaper than decoding it. */
+    private TopicName latestName;
+
     /** The connection whose engine is shutting down, or null, and the time at which that was noticed. */
     private Object closingConnection;
     private long closingSinceNs;
@@ -127,7 +130,7 @@ public final class Responders implements MessageHandler
         @Override
         public long offer()
         {
-            return client.requests().respond(request.header, payload.prefix(), payload.value());
+            return client.requests().respond(request.header, payload.prefix(), new UnsafeBuffer(payload.value()));
         }
 
         @Override
@@ -215,7 +218,12 @@ public final class Responders implements MessageHandler
     @Override
     public void onMessage(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
     {
-        final TopicName name = TopicName.read(header.topic(), buffer, offset, length);
+        if (latestName == null || !latestName.matches(header.topic(), buffer, offset, length))
+        {
+            latestName = TopicName.read(header.topic(), buffer, offset, length);
+        }
+
+        final TopicName name = latestName;
         final Responder<?, ?> responder = name == null ? null : responders.get(name.toString());
         if (responder == null || directory.isStandby(name))
         {

@@ -10,6 +10,7 @@ import io.hearsay.Member;
 import io.hearsay.engine.ResponseHandler.Outcome;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.client.request.Requests;
 import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Host;
@@ -218,7 +219,7 @@ public final class SlowServers implements Component
     private void ping(final Avoidance avoidance)
     {
         client.requests().request(
-            avoidance.member.nodeId(), Requester.PING_PAYLOAD.prefix(), Requester.PING_PAYLOAD.value(), 0, 0,
+            avoidance.member.nodeId(), Requester.PING_PAYLOAD.prefix(), Requests.EMPTY, 0, 0,
             Requester.PING.number(), avoidance.pingTimeoutNs,
             (outcome, buffer, offset, length) -> onPing(avoidance, outcome == Outcome.NO_RESPONDER));
     }

@@ -39,6 +39,7 @@ import io.hearsay.internal.shm.ClientEvents;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.hearsay.internal.pacing.RateLimits.NO_NODE;
 import static io.hearsay.internal.shm.ClientFileDescriptor.MAIN_RING;
@@ -95,6 +96,9 @@ public final class Operations implements Component
     private final TableWrites tableWrites;
     private final Receipts tableReceipts;
     private final Receipts topicReceipts;
+
+    /** Wraps the value of a broadcast while it is written, which happens under the lock of {@link #topics}. */
+    private final UnsafeBuffer broadcastValue = new UnsafeBuffer(0, 0);
     private final long maxBlockNs;
     private final long receiptTimeoutNs;
     private final boolean isAttached;
@@ -116,42 +120,19 @@ public final class Operations implements Component
         }
     }
 
-    /** An operation of the application, which is attempted again during back pressure. */
-    private abstract class Operation implements Attempt
+    /** The part of an attempt that follows the creation of its receipt. */
+    private interface Submission
     {
-        final long startNs = host.nanoTime();
-        Receipts.Pending receipt;
-
         /** Offers the operation, and returns a negative result code if it is rejected. */
-        abstract long submit();
-
-        /** Submits the operation with a new receipt, which it keeps unless it is rejected. */
-        final long submitWithReceipt(final Receipts receipts, final Object flow, final long nowNs)
-        {
-            receipt = receipts.tryCreate(flow, receiptDeadlineNs(startNs, nowNs));
-            long result = TOO_MANY_FUTURES;
-            if (receipt != null)
-            {
-                try
-                {
-                    result = submit();
-                }
-                finally
-                {
-                    if (result < 0)
-                    {
-                        receipt.onRejected();
-                    }
-                }
-            }
-            return result;
-        }
+        long submit();
     }
 
     /** A table write or a cache invalidation. */
-    private final class TableWrite extends Operation
+    private final class TableWrite implements Attempt, Submission
     {
+        private final long startNs = host.nanoTime();
         private final LongSupplier action;
+        private Receipts.Pending receipt;
 
         TableWrite(final LongSupplier action)
         {
@@ -161,11 +142,12 @@ public final class Operations implements Component
         @Override
         public long attempt(final long nowNs)
         {
-            return submitWithReceipt(tableReceipts, TABLE_FLOW, nowNs);
+            receipt = tableReceipts.tryCreate(TABLE_FLOW, receiptDeadlineNs(startNs, nowNs));
+            return submitWith(receipt, this);
         }
 
         @Override
-        long submit()
+        public long submit()
         {
             final long position = action.getAsLong();
             if (position > 0)
@@ -178,16 +160,16 @@ public final class Operations implements Component
     }
 
     /** A message on a topic, which slow listeners can limit. */
-    private abstract class TopicMessage extends Operation implements FairQueue.Outgoing
+    private abstract class TopicMessage extends Payload implements Attempt, Submission, FairQueue.Outgoing
     {
+        final long startNs = host.nanoTime();
         final TopicName name;
-        final Payload payload;
         final boolean mayBlock;
 
-        TopicMessage(final TopicName name, final Payload payload, final boolean mayBlock)
+        TopicMessage(final TopicName name, final DirectBuffer prefix, final byte[] value, final boolean mayBlock)
         {
+            super(prefix, value);
             this.name = name;
-            this.payload = payload;
             this.mayBlock = mayBlock;
         }
 
@@ -198,10 +180,10 @@ public final class Operations implements Component
         abstract long enqueue();
 
         @Override
-        final long submit()
+        public final long submit()
         {
-            client.connection().requirePublish(name.number(), payload.prefix(), 0, payload.prefix().capacity());
-            if (payload.length() > client.api().maxMessageLength())
+            client.connection().requirePublish(name.number(), prefix(), 0, prefix().capacity());
+            if (length() > client.api().maxMessageLength())
             {
                 return GossipClient.TOO_LONG;
             }
@@ -214,7 +196,7 @@ public final class Operations implements Component
             if (result >= 0)
             {
                 // The pacer reads only the name, and charges the whole length.
-                client.pacer().onAccepted(destinationId(), name.number(), payload.prefix(), 0, payload.length());
+                client.pacer().onAccepted(destinationId(), name.number(), prefix(), 0, length());
             }
             return result;
         }
@@ -227,13 +209,7 @@ public final class Operations implements Component
         /** Returns the node ID of the member whose listener delays this message, or <code>NO_NODE</code>. */
         final long awaitedMember()
         {
-            return client.pacer().awaitedMember(destinationId(), name.number(), payload.prefix(), 0, payload.length());
-        }
-
-        @Override
-        public final void retain()
-        {
-            payload.retain();
+            return client.pacer().awaitedMember(destinationId(), name.number(), prefix(), 0, length());
         }
 
         @Override
@@ -256,16 +232,22 @@ public final class Operations implements Component
     {
         private final long writesPosition = tableWrites.acceptedPosition();
         private int engineGeneration;
+        private Receipts.Pending receipt;
 
-        Broadcast(final TopicName name, final Payload payload, final boolean mayBlock)
+        Broadcast(final TopicName name, final DirectBuffer prefix, final byte[] value, final boolean mayBlock)
         {
-            super(name, payload, mayBlock);
+            super(name, prefix, value, mayBlock);
         }
 
         @Override
         public long attempt(final long nowNs)
         {
-            return mayBlock ? submitWithReceipt(topicReceipts, name, nowNs) : submit();
+            if (!mayBlock)
+            {
+                return submit();
+            }
+            receipt = topicReceipts.tryCreate(name, receiptDeadlineNs(startNs, nowNs));
+            return submitWith(receipt, this);
         }
 
         @Override
@@ -279,7 +261,7 @@ public final class Operations implements Component
         {
             engineGeneration = client.connection().engineGeneration();
             final long deadlineNs = receipt == null ? startNs + NO_TIMEOUT_NS : receipt.deadlineNs();
-            return topics.offer(name, FairQueue.DEFAULT_LANE, payload.length(), deadlineNs, false, this);
+            return topics.offer(name, FairQueue.DEFAULT_LANE, length(), deadlineNs, false, this);
         }
 
         @Override
@@ -296,9 +278,10 @@ public final class Operations implements Component
                 return GossipClient.NOT_CONNECTED; // The message may announce those writes, so it fails with them.
             }
 
-            final DirectBuffer value = payload.value();
+            broadcastValue.wrap(value());
             final long result = client.attachment().offer(
-                TOPIC_RING, payload.prefix(), value, 0, value.capacity(), name.number(), GossipClient.RELIABLE);
+                TOPIC_RING, prefix(), broadcastValue, 0, value().length, name.number(), GossipClient.RELIABLE);
+            broadcastValue.wrap(0, 0);
             if (result > 0 && receipt != null)
             {
                 receipt.onWritten(result);
@@ -333,9 +316,9 @@ public final class Operations implements Component
     {
         private final long nodeId;
 
-        OneWayMessage(final long nodeId, final TopicName name, final Payload payload)
+        OneWayMessage(final long nodeId, final TopicName name, final DirectBuffer prefix, final byte[] value)
         {
-            super(name, payload, true);
+            super(name, prefix, value, true);
             this.nodeId = nodeId;
         }
 
@@ -354,14 +337,14 @@ public final class Operations implements Component
         @Override
         long enqueue()
         {
-            return offerTo(nodeId, name.number(), payload.length(), startNs + NO_TIMEOUT_NS, false, this);
+            return offerTo(nodeId, name.number(), length(), startNs + NO_TIMEOUT_NS, false, this);
         }
 
         @Override
         public long offer()
         {
-            final DirectBuffer value = payload.value();
-            return client.requests().offerOneWay(nodeId, payload.prefix(), value, 0, value.capacity(), name.number());
+            return client.requests().offerOneWay(
+                nodeId, prefix(), new UnsafeBuffer(value()), 0, value().length, name.number());
         }
     }
 
@@ -423,9 +406,14 @@ public final class Operations implements Component
         }
         catch (final HearsayException ex)
         {
-            report(ex);
-            return failed(ex);
+            return reported(ex);
         }
+    }
+
+    private <T> CompletableFuture<T> reported(final HearsayException rejection)
+    {
+        report(rejection);
+        return failed(rejection);
     }
 
     public <T> CompletableFuture<T> failed(final Throwable failure)
@@ -501,6 +489,27 @@ public final class Operations implements Component
         return receipt.future();
     }
 
+    /** Submits an operation, which keeps its receipt unless it is rejected. The receipt is null at the limit. */
+    private static long submitWith(final Receipts.Pending receipt, final Submission submission)
+    {
+        long result = TOO_MANY_FUTURES;
+        if (receipt != null)
+        {
+            try
+            {
+                result = submission.submit();
+            }
+            finally
+            {
+                if (result < 0)
+                {
+                    receipt.onRejected();
+                }
+            }
+        }
+        return result;
+    }
+
     /** The main ring has no queue whose lock would exclude other writers. */
     private void onTableWritten(final Receipts.Pending receipt, final long position)
     {
@@ -510,12 +519,15 @@ public final class Operations implements Component
         }
     }
 
-    /** Publishes a message, and returns the future of its receipt. A rejection is {@linkplain #reporting reported}. */
-    public CompletableFuture<Receipt> publish(final TopicName name, final Payload payload)
+    /**
+     * Publishes a {@link Payload}, and returns the future of its receipt. A rejection fails the future, and is
+     * {@linkplain #report reported}.
+     */
+    public CompletableFuture<Receipt> publish(final TopicName name, final DirectBuffer prefix, final byte[] value)
     {
-        return reporting(() ->
+        try
         {
-            final Broadcast message = new Broadcast(name, payload, true);
+            final Broadcast message = new Broadcast(name, prefix, value, true);
             final long result = offer(message, message.startNs, Long.MAX_VALUE);
             if (DirectCall.isActive())
             {
@@ -527,7 +539,11 @@ public final class Operations implements Component
                 throw rejection(result, message);
             }
             return message.receipt.future();
-        });
+        }
+        catch (final HearsayException ex)
+        {
+            return reported(ex);
+        }
     }
 
     /** Makes the current direct callback wait before its next call, for as long as another caller would block. */
@@ -544,9 +560,9 @@ public final class Operations implements Component
     }
 
     /** Publishes a message without a receipt. Returns false during back pressure. */
-    public boolean tryPublish(final TopicName name, final Payload payload)
+    public boolean tryPublish(final TopicName name, final DirectBuffer prefix, final byte[] value)
     {
-        final Broadcast message = new Broadcast(name, payload, false);
+        final Broadcast message = new Broadcast(name, prefix, value, false);
         final long result = offer(message, message.startNs, 0);
         if (result < 0 && !isBackPressure(result))
         {
@@ -556,15 +572,15 @@ public final class Operations implements Component
     }
 
     /** Sends a one-way message. */
-    public void send(final long nodeId, final TopicName name, final Payload payload)
+    public void send(final long nodeId, final TopicName name, final DirectBuffer prefix, final byte[] value)
     {
-        final OneWayMessage message = new OneWayMessage(nodeId, name, payload);
+        final OneWayMessage message = new OneWayMessage(nodeId, name, prefix, value);
         client.pacer().poll(message.startNs); // The conductor of a node that only sends one-way messages is asleep.
         final long result = offer(message, message.startNs, Long.MAX_VALUE);
         if (DirectCall.isActive())
         {
             holdWhile(List.of(nodeId, name), () ->
-                destinations.exceeds(nodeId, name.number(), payload.length(), HOLD_FRACTION) || message.isPaced());
+                destinations.exceeds(nodeId, name.number(), message.length(), HOLD_FRACTION) || message.isPaced());
         }
         if (result < 0)
         {
@@ -582,7 +598,7 @@ public final class Operations implements Component
                 message.name, memberId == NO_NODE ? client.pacer().limits().latestAwaitedId() : memberId));
         }
         return rejection(
-            result, nodeId == NO_NODE ? message.name : nodeId, () -> explainTooLong(message.name, message.payload, 0));
+            result, nodeId == NO_NODE ? message.name : nodeId, () -> explainTooLong(message.name, message, 0));
     }
 
     /**

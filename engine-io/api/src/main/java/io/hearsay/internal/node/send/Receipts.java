@@ -105,8 +105,9 @@ final class Receipts
     {
         private final CompletableFuture<Receipt> future = host.newFuture();
         private final long deadlineNs;
-        private final FutureLimit.Permit permit;
-        private boolean isFailed;
+
+        /** Is null once the receipt has failed. */
+        private FutureLimit.Permit permit;
 
         Single(final long deadlineNs, final FutureLimit.Permit permit)
         {
@@ -129,7 +130,7 @@ final class Receipts
         @Override
         public void onWritten(final long endPosition)
         {
-            if (!isFailed && (openRun == null || !openRun.tryAppend(this, endPosition)))
+            if (permit != null && (openRun == null || !openRun.tryAppend(this, endPosition)))
             {
                 openRun = new Run(this, endPosition, openRun == null ? 1 : openRun.nextCapacity());
                 add(openRun);
@@ -145,11 +146,11 @@ final class Receipts
         @Override
         public void fail(final Throwable failure)
         {
-            if (!isFailed)
+            if (permit != null)
             {
-                isFailed = true;
                 completions.submit(future, () -> future.completeExceptionally(failure));
                 futureLimit.release(permit);
+                permit = null;
             }
         }
     }

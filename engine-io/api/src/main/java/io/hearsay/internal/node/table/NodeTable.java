@@ -53,6 +53,10 @@ public final class NodeTable<V> implements Table<V>
     /** The table through which all threads write, which is created on first use and guarded by {@link #reads}. */
     private SharedTable writer;
 
+    /** These buffers wrap the arguments of the current write, and are guarded by {@link #reads} too. */
+    private final UnsafeBuffer keyBuffer = new UnsafeBuffer(0, 0);
+    private final UnsafeBuffer valueBuffer = new UnsafeBuffer(0, 0);
+
     @FunctionalInterface
     private interface Write
     {
@@ -366,8 +370,6 @@ public final class NodeTable<V> implements Table<V>
 
     private LongSupplier action(final byte[] key, final byte[] value, final Write write)
     {
-        final DirectBuffer keyBuffer = new UnsafeBuffer(key);
-        final DirectBuffer valueBuffer = new UnsafeBuffer(value);
         return () ->
         {
             synchronized (reads)
@@ -376,7 +378,10 @@ public final class NodeTable<V> implements Table<V>
                 {
                     writer = client.tables().open(name);
                 }
+                keyBuffer.wrap(key);
+                valueBuffer.wrap(value);
                 final long result = write.offer(writer, keyBuffer, valueBuffer);
+                valueBuffer.wrap(0, 0);
                 client.onTableWrite();
                 return result;
             }

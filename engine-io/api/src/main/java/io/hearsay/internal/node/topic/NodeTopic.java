@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -68,13 +69,13 @@ public final class NodeTopic<T> implements Topic<T>
     @Override
     public CompletableFuture<Receipt> publish(final T value, final Map<String, String> headers)
     {
-        return intercept(value, headers, payload -> operations.publish(name, payload));
+        return intercept(value, headers, (prefix, bytes) -> operations.publish(name, prefix, bytes));
     }
 
     @Override
     public boolean tryPublish(final T value)
     {
-        return intercept(value, Map.of(), payload -> operations.tryPublish(name, payload));
+        return intercept(value, Map.of(), (prefix, bytes) -> operations.tryPublish(name, prefix, bytes));
     }
 
     @Override
@@ -86,10 +87,10 @@ public final class NodeTopic<T> implements Topic<T>
     @Override
     public void send(final Member member, final T value, final Map<String, String> headers)
     {
-        intercept(value, headers, payload ->
+        intercept(value, headers, (prefix, bytes) ->
         {
             gaps.onSending(member);
-            operations.send(member.nodeId(), name, payload);
+            operations.send(member.nodeId(), name, prefix, bytes);
             return null;
         });
     }
@@ -130,16 +131,17 @@ public final class NodeTopic<T> implements Topic<T>
         return new NodeTopicSet<>(TopicSelector.of(name), encoding.codec(), subscriptions, interceptors);
     }
 
-    private <R> R intercept(final T value, final Map<String, String> headers, final Function<Payload, R> action)
+    private <R> R intercept(
+        final T value, final Map<String, String> headers, final BiFunction<DirectBuffer, byte[], R> action)
     {
         final Interceptor interceptor = interceptors.get();
-        return interceptor == null ? action.apply(encode(value, headers)) :
-            interceptor.send(false, name(), headers, all -> action.apply(encode(value, all)));
+        return interceptor == null ? action.apply(prefix(headers), encoding.encode(value)) :
+            interceptor.send(false, name(), headers, all -> action.apply(prefix(all), encoding.encode(value)));
     }
 
-    private Payload encode(final T value, final Map<String, String> headers)
+    private DirectBuffer prefix(final Map<String, String> headers)
     {
-        return new Payload(headers.isEmpty() ? plainPrefix : Payload.prefixOf(name, headers), encoding.encode(value));
+        return headers.isEmpty() ? plainPrefix : Payload.prefixOf(name, headers);
     }
 
     @Override
