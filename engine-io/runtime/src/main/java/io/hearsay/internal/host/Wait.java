@@ -82,6 +82,12 @@ public record Wait(Host host, AgentInvoker engineInvoker, EventSource source, Bo
         return new Wait(host, engineInvoker, null, blocksEngine);
     }
 
+    /** Works like {@link #pause} without spinning first, for a condition that is known to take longer. */
+    public long sleep(final long token, final long startNs, final long timeoutNs)
+    {
+        return pause(token, startNs - SPIN_NS, timeoutNs + SPIN_NS);
+    }
+
     /**
      * Pauses once between two checks of a condition. The interrupt flag is preserved.
      *

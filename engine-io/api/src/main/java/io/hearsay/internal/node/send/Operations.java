@@ -120,15 +120,8 @@ public final class Operations implements Component
         }
     }
 
-    /** The part of an attempt that follows the creation of its receipt. */
-    private interface Submission
-    {
-        /** Offers the operation, and returns a negative result code if it is rejected. */
-        long submit();
-    }
-
     /** A table write or a cache invalidation. */
-    private final class TableWrite implements Attempt, Submission
+    private final class TableWrite implements Attempt
     {
         private final long startNs = host.nanoTime();
         private final LongSupplier action;
@@ -143,24 +136,34 @@ public final class Operations implements Component
         public long attempt(final long nowNs)
         {
             receipt = tableReceipts.tryCreate(TABLE_FLOW, receiptDeadlineNs(startNs, nowNs));
-            return submitWith(receipt, this);
-        }
-
-        @Override
-        public long submit()
-        {
-            final long position = action.getAsLong();
-            if (position > 0)
+            if (receipt == null)
             {
-                tableWrites.onAccepted(position);
-                onTableWritten(receipt, position);
+                return TOO_MANY_FUTURES;
             }
-            return position;
+
+            long position = GossipClient.BACK_PRESSURED;
+            try
+            {
+                position = action.getAsLong();
+                return position;
+            }
+            finally
+            {
+                if (position > 0)
+                {
+                    tableWrites.onAccepted(position);
+                    onTableWritten(receipt, position);
+                }
+                else if (position < 0)
+                {
+                    receipt.onRejected();
+                }
+            }
         }
     }
 
     /** A message on a topic, which slow listeners can limit. */
-    private abstract class TopicMessage extends Payload implements Attempt, Submission, FairQueue.Outgoing
+    private abstract class TopicMessage extends Payload implements Attempt, FairQueue.Outgoing
     {
         final long startNs = host.nanoTime();
         final TopicName name;
@@ -176,29 +179,25 @@ public final class Operations implements Component
         /** Returns the node ID of the destination, or <code>NO_NODE</code> for a broadcast. */
         abstract long destinationId();
 
-        /** Offers the message to its queue. */
-        abstract long enqueue();
-
-        @Override
-        public final long submit()
+        /** Returns the result code that keeps this message out of its queue, or 0. */
+        final long check()
         {
             client.connection().requirePublish(name.number(), prefix(), 0, prefix().capacity());
             if (length() > client.api().maxMessageLength())
             {
                 return GossipClient.TOO_LONG;
             }
-            if (isPaced())
-            {
-                return PACED;
-            }
+            return isPaced() ? PACED : 0;
+        }
 
-            final long result = enqueue();
+        /** Charges the message to the rates of slow listeners, unless its queue has rejected it. */
+        final void onOffered(final long result)
+        {
             if (result >= 0)
             {
                 // The pacer reads only the name, and charges the whole length.
                 client.pacer().onAccepted(destinationId(), name.number(), prefix(), 0, length());
             }
-            return result;
         }
 
         final boolean isPaced()
@@ -242,26 +241,44 @@ public final class Operations implements Component
         @Override
         public long attempt(final long nowNs)
         {
-            if (!mayBlock)
+            final long obstacle = check();
+            if (obstacle < 0)
             {
-                return submit();
+                return obstacle;
             }
-            receipt = topicReceipts.tryCreate(name, receiptDeadlineNs(startNs, nowNs));
-            return submitWith(receipt, this);
+
+            engineGeneration = client.connection().engineGeneration();
+            long deadlineNs = nowNs + NO_TIMEOUT_NS;
+            if (mayBlock)
+            {
+                receipt = topicReceipts.tryCreate(name, receiptDeadlineNs(startNs, nowNs));
+                if (receipt == null)
+                {
+                    return TOO_MANY_FUTURES;
+                }
+                deadlineNs = receipt.deadlineNs();
+            }
+
+            long result = GossipClient.BACK_PRESSURED;
+            try
+            {
+                result = topics.offer(name, FairQueue.DEFAULT_LANE, length(), deadlineNs, false, this);
+            }
+            finally
+            {
+                if (result < 0 && receipt != null)
+                {
+                    receipt.onRejected();
+                }
+            }
+            onOffered(result);
+            return result;
         }
 
         @Override
         long destinationId()
         {
             return NO_NODE;
-        }
-
-        @Override
-        long enqueue()
-        {
-            engineGeneration = client.connection().engineGeneration();
-            final long deadlineNs = receipt == null ? startNs + NO_TIMEOUT_NS : receipt.deadlineNs();
-            return topics.offer(name, FairQueue.DEFAULT_LANE, length(), deadlineNs, false, this);
         }
 
         @Override
@@ -325,19 +342,19 @@ public final class Operations implements Component
         @Override
         public long attempt(final long nowNs)
         {
-            return submit();
+            long result = check();
+            if (result == 0)
+            {
+                result = offerTo(nodeId, name.number(), length(), nowNs + NO_TIMEOUT_NS, false, this);
+                onOffered(result);
+            }
+            return result;
         }
 
         @Override
         long destinationId()
         {
             return nodeId;
-        }
-
-        @Override
-        long enqueue()
-        {
-            return offerTo(nodeId, name.number(), length(), startNs + NO_TIMEOUT_NS, false, this);
         }
 
         @Override
@@ -487,27 +504,6 @@ public final class Operations implements Component
         final Receipts.Pending receipt = tableReceipts.create(receiptDeadlineNs(nowNs, nowNs));
         onTableWritten(receipt, position);
         return receipt.future();
-    }
-
-    /** Submits an operation, which keeps its receipt unless it is rejected. The receipt is null at the limit. */
-    private static long submitWith(final Receipts.Pending receipt, final Submission submission)
-    {
-        long result = TOO_MANY_FUTURES;
-        if (receipt != null)
-        {
-            try
-            {
-                result = submission.submit();
-            }
-            finally
-            {
-                if (result < 0)
-                {
-                    receipt.onRejected();
-                }
-            }
-        }
-        return result;
     }
 
     /** The main ring has no queue whose lock would exclude other writers. */
@@ -825,51 +821,43 @@ public final class Operations implements Component
      */
     public long offer(final Attempt attempt, final long startNs, final long timeoutNs)
     {
-        long result = offerOnce(attempt, startNs);
         long token = Wait.FIRST;
-        while (isBackPressure(result))
+        for (long nowNs = startNs; isAccepting; nowNs = host.nanoTime())
         {
+            final long result = client.connection().isConnected() ? attempt.attempt(nowNs) : DETACHED;
+            if (!isBackPressure(result))
+            {
+                return result;
+            }
+
             token = pause(attempt, result, token, startNs, timeoutNs);
             if (token == Wait.EXPIRED)
             {
                 if (result != FairQueue.AWAIT_RING)
                 {
-                    break;
+                    return result;
                 }
                 token = Wait.FIRST; // The next attempt uses the queue.
             }
-            result = offerOnce(attempt, host.nanoTime());
         }
-        return result;
-    }
-
-    private long offerOnce(final Attempt attempt, final long nowNs)
-    {
-        if (!isAccepting)
-        {
-            return GossipClient.CLOSED;
-        }
-        return client.connection().isConnected() ? attempt.attempt(nowNs) : DETACHED;
+        return GossipClient.CLOSED;
     }
 
     private long pause(
         final Attempt attempt, final long result, final long token, final long startNs, final long timeoutNs)
     {
-        long limitNs = DirectCall.isActive() ? 0 : Math.min(timeoutNs, maxBlockNs);
-        Wait wait = client.api().spaceWait();
-        if (result == FairQueue.AWAIT_RING)
-        {
-            limitNs = Math.min(limitNs, RING_WAIT_NS);
-        }
-        else if (result != GossipClient.BACK_PRESSURED)
-        {
-            wait = wait.polling();
-        }
+        final long limitNs = DirectCall.isActive() ? 0 : Math.min(timeoutNs, maxBlockNs);
+        final Wait wait = client.api().spaceWait();
         if (limitNs > 0 && (wait.engineInvoker() != null || host != Host.REAL))
         {
             attempt.retain(); // This thread runs callbacks while it waits, and they may use the same codec.
         }
-        return wait.pause(token, startNs, limitNs);
+
+        if (result == FairQueue.AWAIT_RING)
+        {
+            return wait.sleep(token, startNs, Math.min(limitNs, RING_WAIT_NS));
+        }
+        return (result == GossipClient.BACK_PRESSURED ? wait : wait.polling()).pause(token, startNs, limitNs);
     }
 
     /** Includes a failure that the application may not see in the next summary for the error handler. */
