@@ -2,16 +2,24 @@ package io.hearsay.internal.crypto.cipher;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Objects;
+
+import org.agrona.BufferUtil;
+import org.agrona.UnsafeApi;
 
 /**
  * Accesses a 16-byte block as two 64-bit lanes: "high" is the first eight bytes and "low" is the last eight. Lanes are
  * little-endian, which avoids byte swaps on common processors and does not affect XOR.
+ * <p>
+ * Every access is bounds-checked. A <code>VarHandle</code> would do the same through a long chain of calls, which is
+ * slow until C2 has compiled it, and takes long to compile.
  */
 final class Lanes
 {
-    private static final VarHandle LANE = MethodHandles.byteArrayViewVarHandle(long[].class, LITTLE_ENDIAN);
+    private static final boolean IS_LITTLE_ENDIAN = ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN;
+    private static final long BASE_OFFSET = BufferUtil.ARRAY_BASE_OFFSET;
 
     private Lanes()
     {
@@ -19,18 +27,18 @@ final class Lanes
 
     static long high(final byte[] bytes, final int at)
     {
-        return (long)LANE.get(bytes, at);
+        return get(bytes, at);
     }
 
     static long low(final byte[] bytes, final int at)
     {
-        return (long)LANE.get(bytes, at + Long.BYTES);
+        return get(bytes, at + Long.BYTES);
     }
 
     static void put(final byte[] bytes, final int at, final long high, final long low)
     {
-        LANE.set(bytes, at, high);
-        LANE.set(bytes, at + Long.BYTES, low);
+        set(bytes, at, high);
+        set(bytes, at + Long.BYTES, low);
     }
 
     /** Computes {@code target = a ^ b}, reading {@code a} from the given offset. The JIT vectorizes this loop. */
@@ -38,7 +46,7 @@ final class Lanes
     {
         for (int at = 0; at < length; at += Long.BYTES)
         {
-            LANE.set(target, at, (long)LANE.get(a, from + at) ^ (long)LANE.get(b, at));
+            set(target, at, get(a, from + at) ^ get(b, at));
         }
     }
 
@@ -47,7 +55,7 @@ final class Lanes
     {
         for (int at = 0; at < length; at += Long.BYTES)
         {
-            LANE.set(target, at, (long)LANE.get(target, at) ^ (long)LANE.get(a, at));
+            set(target, at, get(target, at) ^ get(a, at));
         }
     }
 
@@ -56,7 +64,7 @@ final class Lanes
     {
         for (int at = from; at < to; at += Long.BYTES)
         {
-            LANE.set(target, at, (long)LANE.get(target, at) ^ (long)LANE.get(a, at) ^ (long)LANE.get(b, at - from));
+            set(target, at, get(target, at) ^ get(a, at) ^ get(b, at - from));
         }
     }
 
@@ -91,5 +99,17 @@ final class Lanes
     static long endLow(final int length)
     {
         return length < Long.BYTES ? 0 : 0x80L << 8 * length - 64;
+    }
+
+    private static long get(final byte[] bytes, final int at)
+    {
+        final long bits = UnsafeApi.getLong(bytes, BASE_OFFSET + Objects.checkIndex(at, bytes.length - Long.BYTES + 1));
+        return IS_LITTLE_ENDIAN ? bits : Long.reverseBytes(bits);
+    }
+
+    private static void set(final byte[] bytes, final int at, final long lane)
+    {
+        final long bits = IS_LITTLE_ENDIAN ? lane : Long.reverseBytes(lane);
+        UnsafeApi.putLong(bytes, BASE_OFFSET + Objects.checkIndex(at, bytes.length - Long.BYTES + 1), bits);
     }
 }
