@@ -121,8 +121,14 @@ final class NodeEngine implements Component
         }
         if (options.warmUp() != null)
         {
-            options.warmUp().startOnce(errors::onEvent);
+            options.warmUp().yieldingTo(this::messageCount).startOnce(errors::onEvent);
         }
+    }
+
+    private long messageCount()
+    {
+        return counter(CounterDescriptor.MESSAGES_PUBLISHED) + counter(CounterDescriptor.MESSAGES_POINT_TO_POINT) +
+            counter(CounterDescriptor.MESSAGES_BY_PUSH) + counter(CounterDescriptor.MESSAGES_BY_PULL);
     }
 
     /** Reads an owned engine directly, so that its counters are available while the client is disconnected. */

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.hearsay.Change;
@@ -29,6 +30,7 @@ import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.cipher.CipherWarmUp;
 import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.launch.EngineInputs;
@@ -38,17 +40,21 @@ import org.agrona.IoUtil;
 /**
  * Exercises the message path once per JVM, so that the application's first messages do not run in the interpreter. A
  * background thread runs two nodes with small buffers, which share a random key, use the loopback interface and keep
- * their files in a temporary directory. They have no contact with the application's cluster. Thread-safe.
+ * their files in a temporary directory. They have no contact with the application's cluster. The warm-up pauses while
+ * the application's node has traffic, and ends if that traffic is heavy or lasts. Thread-safe.
  */
 public final class WarmUp implements AutoCloseable
 {
-    /** Each round sends several messages, and HotSpot compiles a method after 200 calls. More rounds gain little. */
+    /** Each round sends several messages, and HotSpot first compiles a method after 200 calls. */
     private static final int ROUNDS = 100;
 
     /** A timer that runs a few times per second takes three times as long until HotSpot has compiled it. */
     private static final int TIMER_ROUNDS = 200;
     private static final long TIMER_ROUND_NS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final int MAX_BURST = 32;
+    private static final int BURST_LENGTHS = 32;
+    /** Longer bursts only lengthen the compiler's queue, in which the application's methods then have to wait. */
+    private static final int BURST_STEP = 2;
+    private static final int LARGE_LENGTH = 20_000;
     private static final int KEY_LENGTH = 32;
     private static final int MESSAGE_LENGTH = 64;
     private static final int TABLE_KEYS = 16;
@@ -65,8 +71,51 @@ public final class WarmUp implements AutoCloseable
     private final String transport;
     private final int rounds;
     private final int timerRounds;
+    private LongSupplier messageCount = () -> 0;
     private Thread thread;
     private volatile boolean isClosed;
+
+    /** Runs the nodes whenever the application's node is quiet. Its methods return false if the warm-up must end. */
+    private final class Turns
+    {
+        private final WarmUpHost host = new WarmUpHost();
+        private final long startNs = Host.REAL.nanoTime();
+        private final NodeTraffic traffic = new NodeTraffic(messageCount, startNs);
+
+        boolean await(final BooleanSupplier condition)
+        {
+            while (awaitTurn())
+            {
+                if (condition.getAsBoolean())
+                {
+                    return true;
+                }
+
+                host.pause(PAUSE_NS);
+            }
+
+            return false;
+        }
+
+        boolean awaitTurn()
+        {
+            while (true)
+            {
+                final long nowNs = Host.REAL.nanoTime();
+                final long pauseNs = traffic.pollPauseNs(nowNs);
+                if (isClosed || traffic.isWarm() || nowNs - startNs >= TIMEOUT.toNanos())
+                {
+                    return false;
+                }
+                if (pauseNs == 0)
+                {
+                    return true;
+                }
+
+                Host.REAL.pause(pauseNs);
+            }
+        }
+    }
 
     WarmUp(final Supplier<HearsayBuilder> builders, final Algorithm algorithm, final String transport)
     {
@@ -101,6 +150,13 @@ public final class WarmUp implements AutoCloseable
             warmUp.startOnce(HAS_PRELOADED, text -> System.getLogger("io.hearsay").log(System.Logger.Level.INFO, text));
             warmUp.join();
         }
+    }
+
+    /** Sets the count of the messages and table records of the node to which the warm-up yields. */
+    WarmUp yieldingTo(final LongSupplier nodeMessageCount)
+    {
+        messageCount = nodeMessageCount;
+        return this;
     }
 
     /** Starts the warm-up, unless another node has done so or the heap is small. A failure is only logged. */
@@ -196,19 +252,31 @@ public final class WarmUp implements AutoCloseable
     /** Runs the warm-up on the calling thread, deletes the directory, and returns the number of completed rounds. */
     int run(final Path directory)
     {
-        final WarmUpHost host = new WarmUpHost();
+        try
+        {
+            final Turns turns = new Turns();
+            CipherWarmUp.run(algorithm, turns::awaitTurn);
+            return turns.awaitTurn() ? run(directory, turns) : 0;
+        }
+        finally
+        {
+            IoUtil.delete(directory.toFile(), true);
+        }
+    }
+
+    private int run(final Path directory, final Turns turns)
+    {
         final byte[] key = new byte[KEY_LENGTH];
         new SecureRandom().nextBytes(key);
-        Host.CURRENT.set(host);
+        Host.CURRENT.set(turns.host);
         try (Hearsay sender = builder(directory.resolve("a"), key).build().start();
             Hearsay receiver = builder(directory.resolve("b"), key).discovery(sender.self().address()).build().start())
         {
-            return exchange(host, sender, receiver);
+            return exchange(turns, sender, receiver);
         }
         finally
         {
             Host.CURRENT.remove();
-            IoUtil.delete(directory.toFile(), true);
         }
     }
 
@@ -234,7 +302,7 @@ public final class WarmUp implements AutoCloseable
         });
     }
 
-    private int exchange(final WarmUpHost host, final Hearsay sender, final Hearsay receiver)
+    private int exchange(final Turns turns, final Hearsay sender, final Hearsay receiver)
     {
         receiver.topic("topic", Codec.bytes()).subscribe(Message::value);
         receiver.table("table", Codec.bytes()).watch(Change::newValue);
@@ -243,51 +311,39 @@ public final class WarmUp implements AutoCloseable
         final Table<byte[]> table = sender.table("table", Codec.bytes());
         final Endpoint<byte[], byte[]> endpoint = sender.endpoint("endpoint", Codec.bytes(), Codec.bytes());
         final byte[] message = new byte[MESSAGE_LENGTH];
+        final byte[] largeMessage = new byte[LARGE_LENGTH];
         final Member server = receiver.self();
-        final long startNs = Host.REAL.nanoTime();
-
         int round = 0;
-        boolean isRunning = await(host, startNs, () -> sender.members().size() == 2 && receiver.members().size() == 2);
+        boolean isRunning = turns.await(() -> sender.members().size() == 2 && receiver.members().size() == 2);
         while (isRunning && round < rounds)
         {
             // Bursts take the paths for batches and queues, which single messages never reach.
-            for (int i = 0; i < round % MAX_BURST; i++)
+            for (int i = 0; i < round % BURST_LENGTHS * BURST_STEP; i++)
             {
                 topic.publish(message);
             }
-            isRunning = await(host, startNs, topic.publish(message)::isDone) &&
-                await(host, startNs, table.put("key-" + round % TABLE_KEYS, message)::isDone) &&
-                await(host, startNs, endpoint.request(server, message, TIMEOUT)::isDone);
+
+            // A large message takes the paths for fragments and full packets.
+            isRunning = turns.await(topic.publish(largeMessage)::isDone) &&
+                turns.await(topic.publish(message)::isDone) &&
+                turns.await(table.put("key-" + round % TABLE_KEYS, message)::isDone) &&
+                turns.await(endpoint.request(server, message, TIMEOUT)::isDone);
             round += isRunning ? 1 : 0;
         }
+
         while (isRunning && round < rounds + timerRounds)
         {
-            host.skip(TIMER_ROUND_NS);
+            turns.host.skip(TIMER_ROUND_NS);
             final CompletableFuture<?> receipt = topic.publish(message);
-            isRunning = await(host, startNs, () ->
+            isRunning = turns.await(() ->
             {
-                host.skip(ProtocolParameters.ACK_DELAY_NS); // A delayed ACK need not be waited for either.
+                turns.host.skip(ProtocolParameters.ACK_DELAY_NS); // A delayed ACK need not be waited for either.
                 return receipt.isDone();
             });
             round += isRunning ? 1 : 0;
         }
 
         return round;
-    }
-
-    /** Runs the nodes until a condition holds. Returns false if the warm-up must end. */
-    private boolean await(final Host host, final long startNs, final BooleanSupplier condition)
-    {
-        while (!isClosed && Host.REAL.nanoTime() - startNs < TIMEOUT.toNanos())
-        {
-            if (condition.getAsBoolean())
-            {
-                return true;
-            }
-            host.pause(PAUSE_NS);
-        }
-
-        return false;
     }
 
     /** Stops the warm-up, and waits until it has released its sockets and files. */

@@ -23,6 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 @Timeout(120)
 class WarmUpTest
@@ -59,6 +60,27 @@ class WarmUpTest
         final Path directory = Files.createDirectory(parent.resolve("warm-up"));
         final WarmUp warmUp = new WarmUp(NodeBuilder::new, Algorithm.NONE, "udp");
         warmUp.close();
+
+        assertEquals(0, warmUp.run(directory));
+        assertFalse(Files.exists(directory));
+    }
+
+    @Test
+    void shouldStartNoNodesBesideHeavyTraffic() throws IOException
+    {
+        final Path directory = Files.createDirectory(parent.resolve("warm-up"));
+        final WarmUp warmUp = new WarmUp(() -> fail("A node was built"), Algorithm.NONE, "udp");
+
+        assertEquals(0, warmUp.yieldingTo(() -> NodeTraffic.WARM_COUNT).run(directory));
+        assertFalse(Files.exists(directory));
+    }
+
+    @Test
+    void shouldStopWhenHeavyTrafficBegins() throws IOException
+    {
+        final Path directory = Files.createDirectory(parent.resolve("warm-up"));
+        final WarmUp warmUp = new WarmUp(NodeBuilder::new, Algorithm.NONE, "udp")
+            .yieldingTo(() -> Files.exists(directory.resolve("b")) ? NodeTraffic.WARM_COUNT : 0);
 
         assertEquals(0, warmUp.run(directory));
         assertFalse(Files.exists(directory));
