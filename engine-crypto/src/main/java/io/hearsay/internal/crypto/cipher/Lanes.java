@@ -1,8 +1,5 @@
 package io.hearsay.internal.crypto.cipher;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
-import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Objects;
 
