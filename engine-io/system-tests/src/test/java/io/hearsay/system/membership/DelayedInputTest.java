@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests a member whose packets all arrive, but only after many seconds. */
 class DelayedInputTest extends HostsFixture
@@ -26,7 +27,8 @@ class DelayedInputTest extends HostsFixture
         for (int i = 0; i < 400; i++)
         {
             simulation.run(ofMillis(250));
-            assertContains(node(0).health().notices(), "may be outdated");
+            final String notices = node(0).health().notices().toString();
+            assertTrue(notices.matches(".*\\[(ROUND_TRIPS_DELAYED|LOST_HALF|MINORITY)].*"), notices);
         }
 
         assertContains(node(0).health().notices(), "may be outdated", "take at least 12 s");

@@ -96,11 +96,11 @@ public final class InitialCopy
         }
 
         final List<String> causes = findings.get();
-        final String waited = "The read has waited for " + TimeUnit.NANOSECONDS.toMillis(waitedNs) + " ms, and ";
+        final String waited = "The read has waited for " + TimeUnit.NANOSECONDS.toMillis(waitedNs) + " ms";
         if (causes.isEmpty())
         {
-            return waited + "the copy is still in progress. Call awaitInitialSync before reading.";
+            return waited + ", and the copy is still in progress. Call awaitInitialSync before reading.";
         }
-        return waited + String.join("; ", causes) + ". To wait longer, call awaitInitialSync before reading.";
+        return waited + ". " + String.join(" ", causes) + " To wait longer, call awaitInitialSync before reading.";
     }
 }
