@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 import io.hearsay.Hearsay;
@@ -148,7 +147,7 @@ final class PollingAllocationProcess
         {
             // Such an offer reads the rates of slow listeners every few milliseconds, among all table changes.
             table.put(bytes, 0, 8, bytes, 0, 8);
-            LockSupport.parkNanos(2 * WAIT_NS);
+            client.awaitMembers(3, 2 * WAIT_NS, TimeUnit.NANOSECONDS);
             return client.offer(bytes, 0, 8_000, named);
         });
         measureOffer("GossipClient.offerTo/4", () -> client.offerTo(nodeId, bytes, 0, 8));

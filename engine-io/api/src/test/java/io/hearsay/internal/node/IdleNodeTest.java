@@ -43,7 +43,7 @@ class IdleNodeTest
         private final List<Service> services = new ArrayList<>();
         private final Set<String> blocked = new HashSet<>();
         private final Map<String, Integer> wakeUps = new HashMap<>();
-        private final long startMs = System.currentTimeMillis();
+        private final long startMs = Host.REAL.time();
         private long nowMs;
 
         @Override

@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.hearsay.Receipt;
+import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.node.callback.CallbackPool;
 import io.hearsay.internal.shm.ReceiptOutcome;
@@ -107,16 +108,19 @@ class ReceiptsTest
             release.await())));
 
         final CompletableFuture<Void> all = CompletableFuture.allOf(futures.get(39), futures.get(42), futures.get(99));
-        while (!all.isDone() && !Thread.currentThread().isInterrupted())
+        try
         {
-            pool.doWork(System.nanoTime());
-            Thread.yield();
+            Await.until(() ->
+            {
+                pool.doWork(Host.REAL.nanoTime());
+                return all.isDone();
+            }, "the futures behind the blocked stages");
         }
-        final boolean isDoneWhileBlocked = all.isDone();
-        release.countDown();
-        pool.close();
-
-        assertTrue(isDoneWhileBlocked);
+        finally
+        {
+            release.countDown();
+            pool.close();
+        }
     }
 
     @Test
