@@ -21,6 +21,10 @@ final class Inbox implements Component, MessageHandler
 {
     static final int POLL_LIMIT = 256;
 
+    /** A backlog is read in several polls at once, so that the listeners of many topics get longer runs too. */
+    private static final int MAX_POLLS = 16;
+    private static final int MAX_UNQUEUED_CALLS = MAX_POLLS * POLL_LIMIT;
+
     private final Lifecycle lifecycle;
     private final NodeClient client;
     private final Mailboxes mailboxes;
@@ -63,25 +67,43 @@ final class Inbox implements Component, MessageHandler
     @Override
     public int doWork(final long nowNs)
     {
-        // Calls beyond the budget close the receive window. Reading continues for a while, because a listener that
-        // publishes needs space in the log. A poll without messages still detects requests that have timed out.
-        final boolean isFull = mailboxes.excess() >= mailboxes.budget() / 2;
-        limit = isFull || lifecycle.failure() instanceof OutOfMemoryError ? 0 : POLL_LIMIT;
         client.selection().follow(client.connection());
         lease.beforePoll(nowNs);
+        // The first poll after a pause may run on the engine's thread, which must leave a backlog to the conductor.
+        final int maxPolls = isCaughtUp() ? 1 : MAX_POLLS;
+        int work = 0;
         try
         {
-            count = client.api().poll(this, limit);
+            for (int i = 0; i < maxPolls && subscriptions.unqueuedCount() < MAX_UNQUEUED_CALLS; i++)
+            {
+                work += poll();
+                if (count < POLL_LIMIT)
+                {
+                    break;
+                }
+            }
         }
         finally
         {
             subscriptions.flush();
         }
+        mailboxes.pool.doWork(nowNs); // The listeners need not wait for the other components.
+
         if (isCaughtUp())
         {
             lease.onCaughtUp(nowNs);
         }
         client.connection().readAheadLength((int)Math.max(0, Math.min(Integer.MAX_VALUE, mailboxes.excess())));
+        return work;
+    }
+
+    private int poll()
+    {
+        // Calls beyond the budget close the receive window. Reading continues for a while, because a listener that
+        // publishes needs space in the log. A poll without messages still detects requests that have timed out.
+        final boolean isFull = mailboxes.excess() >= mailboxes.budget() / 2;
+        limit = isFull || lifecycle.failure() instanceof OutOfMemoryError ? 0 : POLL_LIMIT;
+        count = client.api().poll(this, limit);
         return count;
     }
 

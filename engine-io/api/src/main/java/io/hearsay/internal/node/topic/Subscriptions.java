@@ -51,6 +51,7 @@ public final class Subscriptions implements MessageHandler
 
     /** A run is admitted as a whole, so it must be short compared with the smallest share of a mailbox. */
     private final long maxRunLength;
+    private int unqueuedCount;
     private final List<TopicSubscription> backlogged = new ArrayList<>();
     private final List<Runnable> durableObservers = new CopyOnWriteArrayList<>();
 
@@ -144,15 +145,23 @@ public final class Subscriptions implements MessageHandler
             }
             subscriber.onMessage(route.topic(), message, delivered, length, oneWay);
         }
+        unqueuedCount += targets.size();
         if (oneWay != null)
         {
             oneWay.release();
         }
     }
 
-    /** Queues the messages that have been read. This must precede any other event, and the end of each poll. */
+    /** Returns the number of calls that have been added to runs since the last {@link #flush()}. */
+    public int unqueuedCount()
+    {
+        return unqueuedCount;
+    }
+
+    /** Queues the messages that have been read. This must precede any other event or work of the conductor. */
     public void flush()
     {
+        unqueuedCount = 0;
         for (TopicSubscription subscriber = receiving.poll(); subscriber != null; subscriber = receiving.poll())
         {
             if (!subscriber.run.calls.isEmpty())
