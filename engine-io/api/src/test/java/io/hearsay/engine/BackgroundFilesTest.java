@@ -5,9 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.crypto.protection.KeyringEntry;
@@ -130,7 +127,7 @@ class BackgroundFilesTest
         for (int i = 0; i < 10; i++)
         {
             host.pause(TimeUnit.MILLISECONDS.toNanos(500));
-            host.keyPoll.run();
+            runBackground();
         }
         assertEquals(1, keyCount());
 
@@ -195,7 +192,6 @@ class BackgroundFilesTest
     private static final class SteppedHost implements Host, Disk
     {
         private final List<Service> services = new ArrayList<>();
-        private Runnable keyPoll;
         private long space = Long.MAX_VALUE;
         private int writeCount;
         private long nowNs;
@@ -223,21 +219,6 @@ class BackgroundFilesTest
         {
             services.add(service);
             return null;
-        }
-
-        @Override
-        public ScheduledExecutorService newScheduler(final String threadName)
-        {
-            return new ScheduledThreadPoolExecutor(0)
-            {
-                @Override
-                public ScheduledFuture<?> scheduleWithFixedDelay(
-                    final Runnable task, final long initialDelay, final long delay, final TimeUnit unit)
-                {
-                    keyPoll = task;
-                    return null;
-                }
-            };
         }
 
         @Override

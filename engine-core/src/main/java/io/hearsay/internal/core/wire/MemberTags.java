@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.wire;
 
-import io.hearsay.internal.core.spi.Printable;
-
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -93,8 +91,8 @@ public final class MemberTags
 
     private static IllegalArgumentException invalid(final String tag)
     {
-        return new IllegalArgumentException("Invalid member tag \"" + Printable.of(tag) + "\" (hearsay.tags). " +
-            "Use key=value, with " +
+        return new IllegalArgumentException("Invalid member tag \"" + tag.replaceAll("\\p{C}", "?") +
+            "\" (hearsay.tags). Use key=value, with " +
             "a unique key of letters, digits or the characters _./- and a value without commas or control characters.");
     }
 }

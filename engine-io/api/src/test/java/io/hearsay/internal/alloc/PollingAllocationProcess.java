@@ -147,7 +147,7 @@ final class PollingAllocationProcess
         {
             // Such an offer reads the rates of slow listeners every few milliseconds, among all table changes.
             table.put(bytes, 0, 8, bytes, 0, 8);
-            client.awaitMembers(3, 2 * WAIT_NS, TimeUnit.NANOSECONDS);
+            Host.REAL.pause(2 * WAIT_NS);
             return client.offer(bytes, 0, 8_000, named);
         });
         measureOffer("GossipClient.offerTo/4", () -> client.offerTo(nodeId, bytes, 0, 8));

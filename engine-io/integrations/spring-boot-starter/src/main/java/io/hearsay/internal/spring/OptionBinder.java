@@ -21,6 +21,7 @@ import io.hearsay.internal.core.wire.MemberTags;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
@@ -127,7 +128,8 @@ public final class OptionBinder
     {
         try
         {
-            return trimming(List.of(source)).bind(name, Bindable.of(type)).map(OptionBinder::format).orElse(text);
+            final BindResult<?> result = trimming(List.of(source)).bind(name, Bindable.of(type));
+            return result.isBound() ? format(result.get()) : text;
         }
         catch (final BindException ignore)
         {
