@@ -32,6 +32,7 @@ public final class LagReporter
     private final LongPredicate isStillLagging = this::isLagging;
     private final long maxLagNs;
     private final long renewalIntervalNs;
+    private long behindNs;
     private long reportDueNs;
     private long renewalDueNs;
 
@@ -95,11 +96,17 @@ public final class LagReporter
         // Any member can send lag notices, so one that keeps caches out of use is named even if this node is in sync.
         final long publisherId = outrunningId != 0 ? outrunningId : insistingPublisher.getAsLong();
         final long revision = outrunningId != 0 ? publisherId : ~publisherId;
-        if (publisherId == 0)
+        if (publisherId != 0 || counters.get(EngineField.CATCHING_UP) != 0)
+        {
+            behindNs = clock.nowNs();
+        }
+
+        // The notices that would contradict the end are missing during a pause or a partition, so it needs a packet.
+        if (publisherId == 0 && !conditions.rows().isEmpty() && peers.hasSeenMemberSince(behindNs))
         {
             conditions.clear(Warning.Code.NODE_LAGGING);
         }
-        else if (!conditions.isRaised(Warning.Code.NODE_LAGGING, 0, revision))
+        else if (publisherId != 0 && !conditions.isRaised(Warning.Code.NODE_LAGGING, 0, revision))
         {
             final String text = outrunningId != 0 ? describeOutrun(publisherId) : describeInsisting(publisherId);
             conditions.raise(new Warning(Warning.Code.NODE_LAGGING, publisherId, text).about(0), revision);
@@ -150,6 +157,6 @@ public final class LagReporter
     private boolean isLagging(final long memberId)
     {
         final Peer member = peers.find(memberId);
-        return member != null && peers.isLive(member) && member.broadcastProgress().isLagging();
+        return member != null && peers.isLive(member) && !member.broadcastProgress().isInSync();
     }
 }

@@ -120,7 +120,8 @@ class HandoverTest extends PollingFixture
     {
         final Hearsay a = withTable("a");
         join("b");
-        kill(startSlowly("c", 1_000_000, a, 3));
+        startSlowly("c", 1_000_000, a, 3);
+        host("c").vanish();
 
         assertEquals(1, time(() -> close(a)).toSeconds());
     }

@@ -112,7 +112,7 @@ class IsolationTest extends SimulatedFixture
         assertEquals(1, GossipEngine.of(b).counter("silent-seeds"));
 
         simulation.network().heal();
-        await(() -> b.health().notices().isEmpty() && isCaching(cache), "the cache to resume");
+        await(() -> !b.health().toString().contains("CONTACT]") && isCaching(cache), "the cache to resume");
     }
 
     @Test

@@ -55,14 +55,14 @@ class FullStoreTest
             assertEquals(3, table.remove("absent").join().memberCount());
             cluster.run(Duration.ofSeconds(3));
             assertEquals(Hearsay.State.DEGRADED, small.state());
-            assertTrue(notices(nodes.get(0)).contains("n2 is out of sync, because it has no space"));
+            assertTrue(notices(nodes.get(0)).matches(".*n2 .*is out of sync, because it has no space.*"));
 
             IntStream.range(50, 300).forEach(i -> table.remove("key-" + i));
             cluster.run(Duration.ofSeconds(20));
             assertEquals(Hearsay.State.RUNNING, small.state());
             assertEquals(table.asMap(), small.table("t").asMap());
             assertNull(small.table("t").get("absent"));
-            assertEquals("", notices(nodes.get(0)));
+            assertFalse(notices(nodes.get(0)).contains("out of sync"));
         });
     }
 

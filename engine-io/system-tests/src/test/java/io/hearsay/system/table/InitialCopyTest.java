@@ -73,7 +73,7 @@ class InitialCopyTest extends SimulatedFixture
         final long startNs = simulation.network().nowNs();
         final String message = assertThrows(NotSyncedException.class, () -> table.get("flag")).getMessage();
         assertTrue(message.contains("\"flags\"") && message.contains(host("seed").address()), message);
-        assertTrue(message.contains("check hearsay.discovery"), message);
+        assertTrue(message.contains("hearsay.discovery lists"), message);
         assertEquals(35, secondsSince(startNs), 1);
 
         assertThrows(NotSyncedException.class, () -> table.asMap().size());

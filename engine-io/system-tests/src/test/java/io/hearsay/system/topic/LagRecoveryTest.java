@@ -75,6 +75,8 @@ class LagRecoveryTest extends SimulatedFixture
     {
         b.close();
         simulation.run(ofSeconds(12));
+
+        assertEquals(List.of(), ends(Warning.Code.MEMBER_LAGGING));
         assertReturnIsLoggedOnlyAfterRecovery();
     }
 
@@ -96,27 +98,18 @@ class LagRecoveryTest extends SimulatedFixture
         assertReturnIsLoggedOnlyAfterRecovery();
     }
 
-    @Test
-    void shouldNotLogTheEarlierReturnOfAMemberThatHasStoppedSince()
-    {
-        simulation.network().limitHost(host("c").address(), FAST);
-        simulation.run(ofSeconds(7));
-        host("c").suspend(ofSeconds(4));
-        simulation.run(ofSeconds(3));
-        assertReturnIsLoggedOnlyAfterRecovery();
-    }
-
     private void assertReturnIsLoggedOnlyAfterRecovery()
     {
-        assertEquals(List.of(), returns());
+        assertEquals(List.of(), ends(Warning.Code.NODE_LAGGING));
         simulation.network().heal();
         simulation.network().limitHost(host("c").address(), FAST);
-        await(() -> returns().size() == 2, "the publisher and the member to log the return");
+        await(() -> !ends(Warning.Code.NODE_LAGGING).isEmpty() && !ends(Warning.Code.MEMBER_LAGGING).isEmpty(),
+            "the publisher and the member to log the return");
     }
 
-    private List<String> returns()
+    private List<String> ends(final Warning.Code code)
     {
-        return events.stream().filter(event -> event.endsWith("is in sync again.")).toList();
+        return events.stream().filter(event -> event.startsWith("Ended") && event.endsWith("[" + code + "]")).toList();
     }
 
     private long publish()

@@ -243,7 +243,7 @@ class TopicPrefixTest extends SimulatedFixture
     {
         join("a").topicsWithPrefix("room.*").subscribe(this::record);
 
-        awaitError("topicsWithPrefix with the start of their names, without a wildcard");
+        awaitError("without a wildcard, to Hearsay.topicsWithPrefix");
     }
 
     @Test
