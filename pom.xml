@@ -24,16 +24,15 @@
     <properties>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-        <maven.compiler.release>17</maven.compiler.release>
+        <maven.compiler.release>25</maven.compiler.release>
 
         <!-- Agrona requires hearsay.exports. hearsay.opens is optional and enables UDP segmentation offload. Tests,
-             demos and benchmarks use hearsay.jvm.flags, and jars declare the same packages in their manifests.
-             The BOM sets hearsay.jvm.version.flags to the flags that only newer JDKs accept. -->
+             demos and benchmarks use hearsay.jvm.flags, and jars declare the same packages in their manifests. -->
         <hearsay.exports>java.base/jdk.internal.misc</hearsay.exports>
         <hearsay.opens>java.base/sun.nio.ch</hearsay.opens>
         <hearsay.jvm.flags>
             --add-exports ${hearsay.exports}=ALL-UNNAMED --add-opens ${hearsay.opens}=ALL-UNNAMED
-            ${hearsay.jvm.version.flags}
+            --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
         </hearsay.jvm.flags>
 
         <!-- The commit of the last release. CI compares the API with it, tests a rolling upgrade from it, and
@@ -65,53 +64,52 @@
         <forbiddenapis.skip>${hearsay.checks.skip}</forbiddenapis.skip>
 
         <!-- The library must also compile with the minimum version, which JvmFlags states. -->
-        <agrona.version>2.6.0</agrona.version>
-        <aeron.version>1.51.0</aeron.version>
+        <agrona.version>2.7.2</agrona.version>
+        <aeron.version>1.54.4</aeron.version>
         <jacoco.version>0.8.16</jacoco.version>
-        <japicmp.version>0.27.0</japicmp.version>
+        <japicmp.version>1.1.0</japicmp.version>
         <jcstress.version>0.16</jcstress.version>
         <jmh.version>1.37</jmh.version>
         <junit.version>6.1.3</junit.version>
         <picocli.version>4.7.7</picocli.version>
-        <postgresql.version>42.7.13</postgresql.version>
-        <prometheus.version>1.8.0</prometheus.version>
-        <archunit.version>1.5.0</archunit.version>
+        <postgresql.version>42.7.15</postgresql.version>
+        <prometheus.version>1.10.0</prometheus.version>
+        <archunit.version>1.5.1</archunit.version>
         <jazzer.version>0.30.0</jazzer.version>
-        <slf4j.version>2.0.17</slf4j.version>
-        <spring-boot.version>4.2.0</spring-boot.version>
+        <slf4j.version>2.0.20</slf4j.version>
+        <spring-boot.version>4.2.1</spring-boot.version>
         <spring-boot3.version>3.5.16</spring-boot3.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
-        <caffeine.version>3.2.2</caffeine.version>
-        <guava.version>33.4.8-jre</guava.version>
-        <jackson2.version>2.21.8</jackson2.version>
-        <jackson3.version>3.1.8</jackson3.version>
+        <caffeine.version>3.3.1</caffeine.version>
+        <guava.version>33.8.0-jre</guava.version>
+        <jackson2.version>2.23.1</jackson2.version>
+        <jackson3.version>3.3.1</jackson3.version>
         <jspecify.version>1.0.1</jspecify.version>
-        <kotlin.version>2.4.21</kotlin.version>
-        <h2.version>2.3.232</h2.version>
-        <hibernate.version>7.4.15.Final</hibernate.version>
+        <kotlin.version>2.5.0</kotlin.version>
+        <h2.version>2.6.260</h2.version>
+        <hibernate.version>7.4.18.Final</hibernate.version>
         <hazelcast.version>5.7.0</hazelcast.version>
-        <jnats.version>2.26.4</jnats.version>
-        <jgroups.version>5.5.7.Final</jgroups.version>
+        <jnats.version>2.27.0</jnats.version>
+        <jgroups.version>5.5.9.Final</jgroups.version>
 
-        <!-- Later versions of Error Prone do not run on JDK 17. -->
-        <errorprone.version>2.42.0</errorprone.version>
-        <nullaway.version>0.12.10</nullaway.version>
-        <checkstyle.version>12.3.1</checkstyle.version>
+        <errorprone.version>2.54.0</errorprone.version>
+        <nullaway.version>0.14.4</nullaway.version>
+        <checkstyle.version>14.6.0</checkstyle.version>
         <checkstyle-plugin.version>3.6.0</checkstyle-plugin.version>
         <clean-plugin.version>3.5.0</clean-plugin.version>
-        <compiler-plugin.version>3.14.1</compiler-plugin.version>
-        <deploy-plugin.version>3.1.4</deploy-plugin.version>
-        <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
-        <exec-plugin.version>3.6.2</exec-plugin.version>
-        <forbiddenapis-plugin.version>3.10</forbiddenapis-plugin.version>
-        <install-plugin.version>3.1.4</install-plugin.version>
-        <jar-plugin.version>3.5.0</jar-plugin.version>
+        <compiler-plugin.version>3.16.0</compiler-plugin.version>
+        <deploy-plugin.version>3.2.0</deploy-plugin.version>
+        <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
+        <exec-plugin.version>3.8.1</exec-plugin.version>
+        <forbiddenapis-plugin.version>3.11</forbiddenapis-plugin.version>
+        <install-plugin.version>3.2.0</install-plugin.version>
+        <jar-plugin.version>3.5.1</jar-plugin.version>
         <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
-        <resources-plugin.version>3.4.0</resources-plugin.version>
-        <shade-plugin.version>3.6.1</shade-plugin.version>
-        <site-plugin.version>3.21.0</site-plugin.version>
-        <source-plugin.version>3.3.1</source-plugin.version>
-        <surefire-plugin.version>3.5.4</surefire-plugin.version>
+        <resources-plugin.version>3.5.0</resources-plugin.version>
+        <shade-plugin.version>3.6.2</shade-plugin.version>
+        <site-plugin.version>3.22.0</site-plugin.version>
+        <source-plugin.version>3.5.0</source-plugin.version>
+        <surefire-plugin.version>3.7.0</surefire-plugin.version>
     </properties>
 
     <dependencyManagement>
@@ -443,10 +441,10 @@
                         <configuration>
                             <rules>
                                 <requireMavenVersion>
-                                    <version>[3.8.7,)</version>
+                                    <version>[3.10,)</version>
                                 </requireMavenVersion>
                                 <requireJavaVersion>
-                                    <version>[17,)</version>
+                                    <version>[25,)</version>
                                 </requireJavaVersion>
                                 <requirePluginVersions/>
                                 <banDuplicatePomDependencyVersions/>

@@ -14,13 +14,8 @@ concurrency:
 
 jobs:
   verify:
-    name: JDK ${{ matrix.jdk }}
     runs-on: ubuntu-latest
     timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        jdk: [17, 25]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -28,13 +23,13 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.jdk }}
+          java-version: 25
           cache: maven
       - run: bash .ci/run
       - if: failure()
         uses: actions/upload-artifact@v6
         with:
-          name: test-reports-jdk-${{ matrix.jdk }}
+          name: test-reports
           path: '**/target/surefire-reports'
 
   portable:
@@ -50,7 +45,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: mvn -B --fail-at-end verify
       - if: failure()

@@ -20,7 +20,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       # The tests that inject faults into real processes are skipped without root. HOME selects Git's configuration,
       # and user.home selects the cached Maven repository.

@@ -32,10 +32,6 @@
         <url>${project.url}</url>
     </scm>
 
-    <properties>
-        <hearsay.jvm.version.flags/>
-    </properties>
-
     <dependencyManagement>
         <dependencies>
             <dependency>
@@ -102,13 +98,13 @@
             <dependency>
                 <groupId>org.bouncycastle</groupId>
                 <artifactId>bcprov-jdk18on</artifactId>
-                <version>1.86</version>
+                <version>1.87</version>
             </dependency>
             <!-- Required for the journal. The exclusions are unused and account for 90% of its size. -->
             <dependency>
                 <groupId>net.openhft</groupId>
                 <artifactId>chronicle-bytes</artifactId>
-                <version>2026.4</version>
+                <version>2026.5</version>
                 <exclusions>
                     <exclusion>
                         <groupId>net.openhft</groupId>
@@ -128,18 +124,6 @@
     </dependencyManagement>
 
     <profiles>
-        <!-- In the root POM, this profile would disable the default profile. Importing the BOM does not apply it. -->
-        <profile>
-            <id>newer-jdk</id>
-            <activation>
-                <jdk>[23,)</jdk>
-            </activation>
-            <properties>
-                <hearsay.jvm.version.flags>
-                    --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
-                </hearsay.jvm.version.flags>
-            </properties>
-        </profile>
         <profile>
             <id>release</id>
             <distributionManagement>

@@ -9,8 +9,6 @@ import io.hearsay.internal.core.testing.TestCa;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -57,17 +55,6 @@ class SmallRuntimeTest
 
         assertNames("java.logging", run("", "-Dhearsay.passphraseFile=" + file));
         assertNames("java.logging", run("", "-Dhearsay.certificates=" + directory));
-    }
-
-    @Test
-    @EnabledForJreRange(max = JRE.JAVA_21)
-    void shouldNameModuleOfEllipticCurves()
-    {
-        final TestCa ca = new TestCa("root");
-        final String option = "-Dhearsay.certificates=" + ca.issue("a").writeTo(directory.resolve("tls"), ca);
-
-        assertNames("jdk.crypto.ec", run(",java.logging", option));
-        assertEquals("started", run(",java.logging,jdk.crypto.ec", option));
     }
 
     private static void assertNames(final String modules, final String message)

@@ -36,11 +36,6 @@ record AlternativeName(String text, boolean isUri)
         {
             throw new CertificateException(MALFORMED_ERROR, ex);
         }
-        // JDK 17 returns null for a malformed extension, whereas JDK 25 throws.
-        if (names == null && certificate.getExtensionValue(EXTENSION) != null)
-        {
-            throw new CertificateException(MALFORMED_ERROR);
-        }
 
         return names == null ? List.of() : Stream.concat(
             ofType(names, URI).map(name -> new AlternativeName(name, true)),

@@ -1,23 +1,19 @@
 package io.hearsay.internal.crypto.certificate;
 
 import io.hearsay.internal.crypto.cipher.Sha256;
-import io.hearsay.internal.platform.JdkModules;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
-import java.security.Security;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.RSAPublicKey;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 
 /** Parses and encodes certificates and CRLs. All input is treated as hostile. */
 public final class X509
@@ -28,10 +24,6 @@ public final class X509
     private static final byte SEQUENCE = 0x30;
     private static final byte INDEFINITE_LENGTH = (byte)0x80;
     private static final int MAX_TEXT_LENGTH = 200;
-
-    /** Before JDK 22, elliptic curves are in a separate module. Without them, valid signatures would appear invalid. */
-    private static final Optional<String> NO_CURVES_ERROR = Security.getProviders("KeyFactory.EC") != null ?
-        Optional.empty() : JdkModules.describeMissing("a certificate with an ECDSA or Ed25519 key", "jdk.crypto.ec");
 
     private X509()
     {
@@ -102,10 +94,6 @@ public final class X509
         catch (final CertificateException | RuntimeException ex)
         {
             throw new CertificateException("a certificate is malformed.", ex);
-        }
-        if (NO_CURVES_ERROR.isPresent() && !(certificate.getPublicKey() instanceof RSAPublicKey))
-        {
-            throw new CertificateException(NO_CURVES_ERROR.get());
         }
 
         return certificate;

@@ -1,30 +1,41 @@
 package io.hearsay.internal.crypto.cipher;
 
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.SymbolLookup;
+import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
-import java.lang.reflect.Array;
-import java.util.Optional;
 
 /**
- * The functions of OpenSSL 3 that {@link NativeOcb} needs, with pointers as 64-bit numbers. The foreign function API of
- * JDK 22 is called by reflection, so that the build needs only JDK 17.
+ * The functions of OpenSSL 3 that {@link NativeOcb} needs, with pointers as 64-bit numbers.
  */
 final class Libcrypto
 {
-    private static final String PACKAGE = "java.lang.foreign.";
+    private static final ValueLayout INT = ValueLayout.JAVA_INT;
+    private static final ValueLayout POINTER = ValueLayout.JAVA_LONG;
+    private static final FunctionDescriptor INIT_TYPE =
+        FunctionDescriptor.of(INT, POINTER, POINTER, POINTER, POINTER, POINTER, INT);
+
+    /** Lets the thread stay in the JVM during a call. */
+    private static final Linker.Option NEVER_BLOCKS = Linker.Option.critical(false);
 
     /** Is null unless the library is installed. */
-    private static final Object LIBRARY = LibcryptoLoader.isPermitted() ? load() : null;
+    private static final SymbolLookup LIBRARY = LibcryptoLoader.isPermitted() ? load() : null;
 
-    static final MethodHandle NEW_CONTEXT = function("EVP_CIPHER_CTX_new", false, "J");
-    static final MethodHandle FREE_CONTEXT = function("EVP_CIPHER_CTX_free", false, "VJ");
-    static final MethodHandle AES_256_OCB = function("EVP_aes_256_ocb", false, "J");
+    static final MethodHandle NEW_CONTEXT = function("EVP_CIPHER_CTX_new", FunctionDescriptor.of(POINTER));
+    static final MethodHandle FREE_CONTEXT = function("EVP_CIPHER_CTX_free", FunctionDescriptor.ofVoid(POINTER));
+    static final MethodHandle AES_256_OCB = function("EVP_aes_256_ocb", FunctionDescriptor.of(POINTER));
 
     /** Selects the cipher, which may load a provider. */
-    static final MethodHandle SELECT = function("EVP_CipherInit_ex", false, "IJJJJJI");
-    static final MethodHandle INIT = function("EVP_CipherInit_ex", true, "IJJJJJI");
-    static final MethodHandle UPDATE = function("EVP_CipherUpdate", true, "IJJJJI");
-    static final MethodHandle FINISH = function("EVP_CipherFinal_ex", true, "IJJJ");
-    static final MethodHandle CONTROL = function("EVP_CIPHER_CTX_ctrl", true, "IJIIJ");
+    static final MethodHandle SELECT = function("EVP_CipherInit_ex", INIT_TYPE);
+    static final MethodHandle INIT = function("EVP_CipherInit_ex", INIT_TYPE, NEVER_BLOCKS);
+    static final MethodHandle UPDATE = function(
+        "EVP_CipherUpdate", FunctionDescriptor.of(INT, POINTER, POINTER, POINTER, POINTER, INT), NEVER_BLOCKS);
+    static final MethodHandle FINISH =
+        function("EVP_CipherFinal_ex", FunctionDescriptor.of(INT, POINTER, POINTER, POINTER), NEVER_BLOCKS);
+    static final MethodHandle CONTROL =
+        function("EVP_CIPHER_CTX_ctrl", FunctionDescriptor.of(INT, POINTER, INT, INT, POINTER), NEVER_BLOCKS);
 
     private Libcrypto()
     {
@@ -36,26 +47,23 @@ final class Libcrypto
             UPDATE != null && FINISH != null && CONTROL != null;
     }
 
-    private static Object load()
+    @SuppressWarnings("restricted")
+    private static SymbolLookup load()
     {
         try
         {
-            return type("SymbolLookup").getMethod("libraryLookup", String.class, type("Arena"))
-                .invoke(null, "libcrypto.so.3", type("Arena").getMethod("global").invoke(null));
+            return SymbolLookup.libraryLookup("libcrypto.so.3", Arena.global());
         }
-        catch (final ReflectiveOperationException ignore)
+        catch (final IllegalArgumentException ignore)
         {
             return null; // The library is not installed.
         }
     }
 
-    /**
-     * Links a function, or returns null if that is not possible.
-     *
-     * @param isShort true if the function never blocks, so that the thread need not leave the JVM.
-     * @param signature the result and the parameters: I for an int, J for a pointer, and V for void.
-     */
-    private static MethodHandle function(final String name, final boolean isShort, final String signature)
+    /** Links a function, or returns null if that is not possible. */
+    @SuppressWarnings("restricted")
+    private static MethodHandle function(
+        final String name, final FunctionDescriptor type, final Linker.Option... options)
     {
         if (LIBRARY == null)
         {
@@ -64,45 +72,12 @@ final class Libcrypto
 
         try
         {
-            final Object options = Array.newInstance(type("Linker$Option"), isShort ? 1 : 0);
-            if (isShort)
-            {
-                Array.set(options, 0, type("Linker$Option").getMethod("critical", boolean.class).invoke(null, false));
-            }
-            final Optional<?> address =
-                (Optional<?>)type("SymbolLookup").getMethod("find", String.class).invoke(LIBRARY, name);
-            final Object linker = type("Linker").getMethod("nativeLinker").invoke(null);
-            return address.isEmpty() ? null : (MethodHandle)type("Linker")
-                .getMethod("downcallHandle", type("MemorySegment"), type("FunctionDescriptor"), options.getClass())
-                .invoke(linker, address.get(), descriptor(signature), options);
+            return LIBRARY.find(name).map(address -> Linker.nativeLinker().downcallHandle(address, type, options))
+                .orElse(null);
         }
-        catch (final ReflectiveOperationException ignore)
+        catch (final UnsupportedOperationException ignore)
         {
             return null; // The platform has no linker.
         }
-    }
-
-    private static Object descriptor(final String signature) throws ReflectiveOperationException
-    {
-        final Object parameters = Array.newInstance(type("MemoryLayout"), signature.length() - 1);
-        for (int i = 1; i < signature.length(); i++)
-        {
-            Array.set(parameters, i - 1, layout(signature.charAt(i)));
-        }
-
-        return signature.charAt(0) == 'V' ?
-            type("FunctionDescriptor").getMethod("ofVoid", parameters.getClass()).invoke(null, parameters) :
-            type("FunctionDescriptor").getMethod("of", type("MemoryLayout"), parameters.getClass())
-                .invoke(null, layout(signature.charAt(0)), parameters);
-    }
-
-    private static Object layout(final char code) throws ReflectiveOperationException
-    {
-        return type("ValueLayout").getField(code == 'I' ? "JAVA_INT" : "JAVA_LONG").get(null);
-    }
-
-    private static Class<?> type(final String name) throws ClassNotFoundException
-    {
-        return Class.forName(PACKAGE + name);
     }
 }

@@ -22,16 +22,8 @@ final class LibcryptoLoader
     /** Returns true if the JVM can call native code without printing a warning. */
     static boolean isPermitted()
     {
-        try
-        {
-            return Runtime.version().feature() >= 22 && Platform.isLinux() &&
-                "64".equals(System.getProperty("sun.arch.data.model")) &&
-                (Boolean)Module.class.getMethod("isNativeAccessEnabled").invoke(LibcryptoLoader.class.getModule());
-        }
-        catch (final ReflectiveOperationException ignore)
-        {
-            return false;
-        }
+        return Platform.isLinux() && "64".equals(System.getProperty("sun.arch.data.model")) &&
+            LibcryptoLoader.class.getModule().isNativeAccessEnabled();
     }
 
     /** Starts loading if necessary, and returns true once the library has proved to work. */

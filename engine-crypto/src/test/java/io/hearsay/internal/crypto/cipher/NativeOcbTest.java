@@ -14,7 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** The tests of libcrypto need JDK 22 or later, and are skipped without it. */
+/** The tests of libcrypto are skipped without that library. */
 class NativeOcbTest
 {
     private static final int MAX_LENGTH = 8_192;

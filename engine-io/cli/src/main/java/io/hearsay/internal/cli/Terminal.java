@@ -87,19 +87,6 @@ final class Terminal
     private static boolean isConsole()
     {
         final Console console = System.console();
-        if (console == null)
-        {
-            return false;
-        }
-
-        try
-        {
-            // Since JDK 22, System.console() can return a console that is not a terminal.
-            return (Boolean)Console.class.getMethod("isTerminal").invoke(console);
-        }
-        catch (final ReflectiveOperationException ignore)
-        {
-            return true;
-        }
+        return console != null && console.isTerminal();
     }
 }

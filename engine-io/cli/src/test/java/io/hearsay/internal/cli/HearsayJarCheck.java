@@ -99,7 +99,7 @@ class HearsayJarCheck
             Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-jar", JAR.toString(), "node",
             "--insecure", "--bind", "127.0.0.1:0", "--dir", directory.resolve("node").toString(),
             "--journal", directory.resolve("journal").toString());
-        // JDK 24 and later first print warnings about the use of sun.misc.Unsafe by chronicle-bytes.
+        // The JDK first prints warnings about the use of sun.misc.Unsafe by chronicle-bytes.
         final String line = processes.fork(command, (builder) -> {}).errorReader(UTF_8).lines()
             .filter((text) -> !text.startsWith("WARNING: ")).findFirst().orElse(null);
         assertFalse(line == null || line.contains("SLF4J"), line);

@@ -38,9 +38,9 @@ final class Log
             Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
             return false;
         }
-        catch (final IllegalStateException | SecurityException ex)
+        catch (final IllegalStateException ignore)
         {
-            return ex instanceof IllegalStateException;
+            return true;
         }
     }
 }

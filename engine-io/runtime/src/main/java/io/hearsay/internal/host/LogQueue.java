@@ -73,7 +73,7 @@ public final class LogQueue
                 created.start();
                 thread = created;
             }
-            catch (final OutOfMemoryError | SecurityException ignore)
+            catch (final OutOfMemoryError ignore)
             {
                 // The calls stay queued, and the next submission or flush tries again.
             }

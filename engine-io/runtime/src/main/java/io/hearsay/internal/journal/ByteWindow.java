@@ -68,7 +68,7 @@ final class ByteWindow
         catch (final ExceptionInInitializerError ex)
         {
             throw new IOException("The journal cannot initialize Chronicle Bytes, which uses sun.misc.Unsafe. " +
-                "On JDK 23 and later, set the JVM flag --sun-misc-unsafe-memory-access=allow.", ex);
+                "Set the JVM flag --sun-misc-unsafe-memory-access=allow.", ex);
         }
         catch (final LinkageError ex)
         {

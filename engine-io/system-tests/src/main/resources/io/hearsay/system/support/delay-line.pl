@@ -1,5 +1,5 @@
 # Creates the TUN devices "near" and "far", and forwards every IP packet between them after a fixed delay.
-# This replaces netem, which not every kernel has. It is written in Perl because Java 17 cannot call ioctl.
+# This replaces netem, which not every kernel has.
 # The argument is the one-way delay in seconds. The program exits when its standard input closes.
 use strict;
 use warnings;
