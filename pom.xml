@@ -66,6 +66,8 @@
         <!-- The library must also compile with the minimum version, which JvmFlags states. -->
         <agrona.version>2.7.2</agrona.version>
         <aeron.version>1.54.4</aeron.version>
+        <!-- Only a test of the bridge uses the archive. -->
+        <aeron-archive.version>1.51.0</aeron-archive.version>
         <jacoco.version>0.8.16</jacoco.version>
         <japicmp.version>1.1.0</japicmp.version>
         <jcstress.version>0.16</jcstress.version>
@@ -163,7 +165,7 @@
             <dependency>
                 <groupId>io.aeron</groupId>
                 <artifactId>aeron-archive</artifactId>
-                <version>${aeron.version}</version>
+                <version>${aeron-archive.version}</version>
                 <scope>test</scope>
             </dependency>
             <dependency>

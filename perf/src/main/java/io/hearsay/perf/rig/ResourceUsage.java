@@ -30,7 +30,7 @@ record ResourceUsage(long wallNs, long cpuNs, Map<Long, Long> allocated, double 
         final Map<Long, Long> allocated = new HashMap<>();
         for (int i = 0; i < ids.length; i++)
         {
-            if (ids[i] != Thread.currentThread().getId())
+            if (ids[i] != Thread.currentThread().threadId())
             {
                 allocated.put(ids[i], bytes[i]);
             }

@@ -166,7 +166,7 @@ public final class UseCountLifecycleStress
         @Actor
         public void publisher()
         {
-            ownerThreadId = Thread.currentThread().getId();
+            ownerThreadId = Thread.currentThread().threadId();
             for (int i = 0; i < CLAIMS; i++)
             {
                 uses.enter();

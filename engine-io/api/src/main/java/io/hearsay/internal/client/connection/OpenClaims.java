@@ -73,7 +73,7 @@ final class OpenClaims
         void abort()
         {
             state.lazySet(IDLE);
-            publication.abort(index, thread.getId());
+            publication.abort(index, thread.threadId());
         }
 
         /** Aborts an open claim, unless another thread may still write it. */
@@ -92,7 +92,7 @@ final class OpenClaims
             final int recordIndex = index;
             if (position > IDLE && state.compareAndSet(position, IDLE))
             {
-                publication.abort(recordIndex, owner.getId());
+                publication.abort(recordIndex, owner.threadId());
                 report("Aborted the open claim of thread " + owner.getName() + ", because " + cause);
             }
         }

@@ -444,7 +444,7 @@ public final class Publication
         }
         catch (final RuntimeException ex)
         {
-            abort(index, Thread.currentThread().getId());
+            abort(index, Thread.currentThread().threadId());
             throw ex;
         }
 

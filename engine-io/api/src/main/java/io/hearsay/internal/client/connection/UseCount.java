@@ -48,7 +48,7 @@ public final class UseCount
             return false; // Otherwise, threads that keep trying could keep the count above zero forever.
         }
 
-        counts.getAndIncrement(stripe(Thread.currentThread().getId()));
+        counts.getAndIncrement(stripe(Thread.currentThread().threadId()));
         if (!isClosed)
         {
             return true;
@@ -61,7 +61,7 @@ public final class UseCount
     /** Releases a reference that the calling thread has acquired. */
     public void exit()
     {
-        exit(Thread.currentThread().getId());
+        exit(Thread.currentThread().threadId());
     }
 
     /** Releases a reference on behalf of the thread that acquired it. Any thread may call this method. */

@@ -50,7 +50,7 @@ class UseCountTest
     @Test
     void shouldFreeWhenAnotherThreadReleasesLastReference() throws InterruptedException
     {
-        final long claimant = Thread.currentThread().getId();
+        final long claimant = Thread.currentThread().threadId();
         assertTrue(uses.enter());
         uses.close();
         final Thread other = new Thread(() -> uses.exit(claimant));

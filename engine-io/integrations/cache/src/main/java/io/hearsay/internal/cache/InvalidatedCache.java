@@ -474,7 +474,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
 
     private static long currentWriter()
     {
-        return Thread.currentThread().getId();
+        return Thread.currentThread().threadId();
     }
 
     private long fingerprint(final K key)

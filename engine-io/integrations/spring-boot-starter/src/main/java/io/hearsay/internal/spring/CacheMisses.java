@@ -56,7 +56,7 @@ final class CacheMisses
     synchronized void add(final Object key, final long stamp)
     {
         final long nowNs = clock.nanoTime();
-        for (final long threadId : new long[]{Thread.currentThread().getId(), ANY_THREAD})
+        for (final long threadId : new long[]{Thread.currentThread().threadId(), ANY_THREAD})
         {
             misses.merge(new Key(key, threadId), new Miss(stamp, nowNs), Miss::then);
             if (misses.size() > MAX_COUNT)
@@ -69,7 +69,7 @@ final class CacheMisses
     /** Removes the miss that a put follows, and returns its stamp or null. */
     synchronized @Nullable Long poll(final Object key)
     {
-        final Miss own = misses.remove(new Key(key, Thread.currentThread().getId()));
+        final Miss own = misses.remove(new Key(key, Thread.currentThread().threadId()));
         final Miss any = misses.remove(new Key(key, ANY_THREAD));
         final Miss miss = own != null ? own : any;
         return miss == null ? null : miss.firstStamp;
