@@ -158,7 +158,6 @@ final class AeronProduct implements Product
             .aeronDirectoryName(directory.toString())
             .dirDeleteOnShutdown(true)
             .threadingMode(ThreadingMode.INVOKER)
-            .asyncExecutorEnabled(false)
             .termBufferSparseFile(false)
             .mtuLength(mtu)
             .socketSndbufLength(Loopback.SOCKET_BUFFER_LENGTH)

@@ -6,7 +6,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketException;
-import java.net.URL;
+import java.net.URI;
 import java.util.List;
 
 import io.hearsay.HearsayBuilder;
@@ -47,7 +47,7 @@ class WatchPortTest extends TcpClusterFixture
 
         start(udp("a").bind(address).metrics(address));
 
-        try (InputStream body = new URL("http://" + address + "/metrics").openStream())
+        try (InputStream body = URI.create("http://" + address + "/metrics").toURL().openStream())
         {
             assertTrue(new String(body.readAllBytes(), UTF_8).contains("hearsay_watched_peers"));
         }

@@ -76,7 +76,7 @@ class UseCountTest
         for (final Thread claimant : claimants)
         {
             assertEquals(0, freed.get());
-            uses.exit(claimant.getId());
+            uses.exit(claimant.threadId());
         }
         assertEquals(1, freed.get());
     }
