@@ -206,6 +206,38 @@ class MissingSubscriberTest extends SimulatedFixture
     }
 
     @Test
+    void shouldNotCompareTheDiscardsOfTwoEngines()
+    {
+        // Random keys decide which node would report a loss, so each attached node is another chance of a report.
+        for (int i = 0; i < 4; i++)
+        {
+            try (Hearsay attached = attach("attached-" + i))
+            {
+                deliverAndRestart(attached, "first-" + i);
+                deliverAndRestart(receiver, "second-" + i);
+            }
+        }
+    }
+
+    /** Sends the first messages to an engine, whose sequence numbers therefore overlap with those of other engines. */
+    private void deliverAndRestart(final Hearsay subscriber, final String successor)
+    {
+        try (Subscription subscription = subscriber.topic("commands").subscribe(message -> events.add(message.value())))
+        {
+            get(subscription.ready());
+            IntStream.range(0, 10).forEach(i -> sender.topic("commands").send(receiver.self(), "halt"));
+            assertNotified();
+            assertEquals(10, events.size());
+            events.clear();
+        }
+
+        receiver.close();
+        receiver = create(successor, builder -> builder.directory(directory)).start();
+        settle();
+        errors.clear();
+    }
+
+    @Test
     void shouldCountAPollingClientAsASubscriberOfOnlyItsTopics()
     {
         newClient(receiver, new ClientContext().topics(TopicName.of("reports").number()));

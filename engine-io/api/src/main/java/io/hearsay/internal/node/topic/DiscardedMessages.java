@@ -33,7 +33,10 @@ public final class DiscardedMessages
 
     private final NodeClient client;
     private final OneWayCalls calls;
-    private final DiscardTally tally = new DiscardTally();
+    private volatile DiscardTally tally = new DiscardTally();
+
+    /** The node ID of the engine to which the tally and the unsent discards refer. */
+    private volatile long engineId;
 
     /** The unsent discards that further messages can extend, and those that cannot be extended. */
     @GuardedBy("this")
@@ -99,6 +102,7 @@ public final class DiscardedMessages
     synchronized void onDiscarded(
         final long senderId, final int topic, final @Nullable TopicName name, final long sequence)
     {
+        followEngine();
         final Discard discard = client.requests().newDiscard(senderId, topic, name, sequence);
         if (discard != null)
         {
@@ -118,6 +122,7 @@ public final class DiscardedMessages
      */
     void doWork(final long nowNs, final boolean isClosing)
     {
+        followEngine();
         final Requests requests = client.requests();
         for (Discard discard = requests.pollDiscard(); discard != null; discard = requests.pollDiscard())
         {
@@ -128,6 +133,24 @@ public final class DiscardedMessages
         {
             deadlineNs = nowNs + INTERVAL_NS;
             flush();
+        }
+    }
+
+    /** A sender numbers its messages for each engine anew, so the discards of two engines must not be compared. */
+    private void followEngine()
+    {
+        final long currentId = client.connection().nodeId();
+        if (currentId == engineId)
+        {
+            return;
+        }
+
+        synchronized (this)
+        {
+            engineId = currentId;
+            tally = new DiscardTally();
+            open.values().removeIf(discard -> !discard.isLoss());
+            ended.removeIf(discard -> !discard.isLoss());
         }
     }
 
