@@ -171,6 +171,12 @@
                 </exclusion>
             </exclusions>
         </dependency>
+        <!-- The compatibility kit of micrometer-test uses it. -->
+        <dependency>
+            <groupId>org.awaitility</groupId>
+            <artifactId>awaitility</artifactId>
+            <scope>test</scope>
+        </dependency>
         <dependency>
             <groupId>io.micrometer</groupId>
             <artifactId>micrometer-tracing-integration-test</artifactId>

@@ -23,6 +23,7 @@ class TableMapTest extends HearsayFixture
     /** The tests of the operations that a table rejects, because it cannot read and write atomically. */
     private static final Pattern READ_MODIFY_WRITE = Pattern.compile(
         "Map(Compute|Merge|PutIfAbsent|Replace|RemoveEntry)\\w*Tester|testSetValue|testEntrySetIteratorRemove|" +
+        "testIterator(Remove|SetValue)\\w*.*MapEntrySetTester|" +
         "(entrySet|values).*(Collection(Remove|Retain)\\w*|SetRemove|CollectionIterator)Tester");
 
     @TestFactory

@@ -19,6 +19,7 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
@@ -206,6 +207,16 @@ final class Jackson2Rules extends BeanDeserializerModifier
                 }
             }
             return _delegatee.deserialize(parser, context);
+        }
+    }
+
+    /** Applies {@link Jackson3Formats} to map keys. */
+    static final class LocaleKeys extends KeyDeserializer
+    {
+        @Override
+        public Object deserializeKey(final String key, final DeserializationContext context) throws IOException
+        {
+            return context.readTreeAsValue(context.getNodeFactory().textNode(key), Locale.class);
         }
     }
 

@@ -221,7 +221,9 @@ public interface JsonMapping<T>
             return mapper
                 .setTypeFactory(TypeFactory.defaultInstance().withCache(types))
                 .setAnnotationIntrospector(new Jackson2Rules.Aliases())
-                .registerModule(new SimpleModule("hearsay").setDeserializerModifier(new Jackson2Rules()))
+                .registerModule(new SimpleModule("hearsay")
+                    .addKeyDeserializer(Locale.class, new Jackson2Rules.LocaleKeys())
+                    .setDeserializerModifier(new Jackson2Rules()))
                 .findAndRegisterModules()
                 .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
                 .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)

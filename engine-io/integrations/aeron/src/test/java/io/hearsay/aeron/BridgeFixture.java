@@ -336,6 +336,11 @@ final class BridgeFixture implements AutoCloseable
         bridgeInvokers.forEach(AgentInvoker::close);
         CloseHelper.closeAll(clients);
         CloseHelper.close(aeron);
+        if (driver != null && !driver.sharedAgentInvoker().isClosed())
+        {
+            // A driver that closes while it is creating a publication does not unmap that publication's log.
+            Await.until(() -> driver.sharedAgentInvoker().invoke() == 0, "the driver to finish its commands");
+        }
         CloseHelper.closeAll(drivers);
         runEngines(true);
         engines.forEach(GossipEngine::requestClose);
