@@ -18,7 +18,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.text.ParseException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -211,7 +210,8 @@ public final class NodeProcess implements DeliveryHandler
     private static Path startProfile(final Path file) throws IOException, ParseException
     {
         final Recording recording = new Recording(Configuration.getConfiguration("profile"));
-        recording.enable("jdk.ExecutionSample").withPeriod(Duration.ofMillis(2));
+        // Unlike execution samples, these include the time in system calls.
+        recording.enable("jdk.CPUTimeSample").with("throttle", "2ms").withStackTrace();
         recording.setDestination(file);
         recording.setDumpOnExit(true);
         recording.start();
