@@ -31,6 +31,12 @@ final class BroadcastFilter
     /** The sequence of the first fragment of each origin's latest fragmented message, if that has been skipped. */
     private final Long2LongHashMap skipped = new Long2LongHashMap(NONE);
 
+    /** The entries of a batch that the client may want. */
+    enum Verdict
+    {
+        ALL, NONE, PER_ENTRY
+    }
+
     BroadcastFilter(final UnsafeBuffer selection, final UnsafeBuffer log)
     {
         this.selection = selection;
@@ -41,6 +47,17 @@ final class BroadcastFilter
     long version()
     {
         return Unchecked.getLongVolatile(selection, SelectionDescriptor.VERSION_OFFSET);
+    }
+
+    /** Decides for a whole batch if its topic suffices, which is much cheaper than a decision for each entry. */
+    Verdict verdict(final int batch)
+    {
+        final boolean isSelected = isSet(SelectionDescriptor.topicBit(BatchFlyweight.topic(log, batch)));
+        if (!isSelected && hasPrefixes() || !BatchFlyweight.isUniform(log, batch))
+        {
+            return Verdict.PER_ENTRY;
+        }
+        return isSelected ? Verdict.ALL : Verdict.NONE;
     }
 
     /**
@@ -115,6 +132,16 @@ final class BroadcastFilter
             }
         }
         return false;
+    }
+
+    private boolean hasPrefixes()
+    {
+        long lengths = 0;
+        for (int base = 0; base <= TopicPrefix.MAX_NAME_LENGTH; base += Long.SIZE)
+        {
+            lengths |= wordOf(SelectionDescriptor.prefixLengthBit(base));
+        }
+        return lengths != 0;
     }
 
     private boolean isSet(final int bit)

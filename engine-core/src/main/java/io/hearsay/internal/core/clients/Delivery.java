@@ -2,6 +2,7 @@ package io.hearsay.internal.core.clients;
 
 import java.util.ArrayDeque;
 
+import io.hearsay.internal.core.clients.BroadcastFilter.Verdict;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.WorkBudget;
@@ -219,8 +220,9 @@ final class Delivery
         final boolean isHistory = cursor.position() < attachedAt;
         int entry = BatchFlyweight.skipEntries(buffer, batch + BatchFlyweight.HEADER_LENGTH, passedCount);
         final long ringPosition = ring.position();
-        final boolean isFiltered = isFiltered(batch);
-        while (passedCount < count)
+        final Verdict verdict = isFiltered(batch) ? filter.verdict(batch) : Verdict.ALL;
+        final boolean isFiltered = verdict == Verdict.PER_ENTRY;
+        while (passedCount < count && verdict != Verdict.NONE)
         {
             final int run =
                 topics.isAll() && !isFiltered ? count - passedCount : countRun(batch, entry, count, isFiltered);

@@ -304,6 +304,19 @@ public final class BatchFlyweight
         buffer.putShort(lengthOffset, (short)length, BIG_ENDIAN);
     }
 
+    /** Returns true if every entry of a batch is a whole message on the batch's topic. */
+    public static boolean isUniform(final DirectBuffer buffer, final int batch)
+    {
+        int flags = 0;
+        for (int i = count(buffer, batch), at = batch + HEADER_LENGTH; i > 0 && flags == 0; i--)
+        {
+            final int header = buffer.getShort(at, BIG_ENDIAN);
+            flags = header & (FRAGMENT | HAS_TOPIC);
+            at += ENTRY_HEADER_LENGTH + (header & DENIED - 1);
+        }
+        return flags == 0;
+    }
+
     /** Skips {@code count} length-prefixed messages in a batch and returns the offset after them. */
     public static int skipEntries(final DirectBuffer buffer, final int entryOffset, final int count)
     {

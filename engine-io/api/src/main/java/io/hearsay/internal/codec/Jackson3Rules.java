@@ -19,6 +19,7 @@ import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
@@ -36,6 +37,16 @@ import tools.jackson.databind.util.TokenBuffer;
 @SuppressWarnings("serial")
 final class Jackson3Rules extends ValueDeserializerModifier
 {
+    @Override
+    public BeanDeserializerBuilder updateBuilder(
+        final DeserializationConfig config,
+        final BeanDescription.Supplier description,
+        final BeanDeserializerBuilder builder)
+    {
+        builder.setValueInstantiator(Jackson3Constructor.replace(builder.getValueInstantiator()));
+        return builder;
+    }
+
     @Override
     public ValueDeserializer<?> modifyDeserializer(
         final DeserializationConfig config,

@@ -30,8 +30,8 @@ public final class DeliveredHeader implements MessageHeader
     long requestTimeoutMs;
     /** Finds the message's publisher by its node ID. Is null in a copy. */
     LongFunction<Member> senders;
-    /** The member that published the message. This field is set only in a header created by {@link #copy()}. */
-    private Member member;
+    /** The member that published the batch, or null until it has been looked up. */
+    Member member;
 
     DeliveredHeader()
     {
@@ -53,7 +53,11 @@ public final class DeliveredHeader implements MessageHeader
     @Override
     public Member sender()
     {
-        return senders == null ? member : senders.apply(origin);
+        if (member == null && senders != null)
+        {
+            member = senders.apply(origin);
+        }
+        return member;
     }
 
     @Override

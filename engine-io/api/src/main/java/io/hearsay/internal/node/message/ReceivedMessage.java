@@ -53,6 +53,7 @@ public record ReceivedMessage<T>(
         return new ReceivedMessage<>(topic, value, headers, sender, isLocal, publishedMs, isRedelivered, true);
     }
 
+    @SuppressWarnings("unchecked")
     public static <T> Message<T> decode(final ReceivedMessage<byte[]> message, final Encoding<T> encoding)
     {
         if (message.headers == null)
@@ -64,6 +65,10 @@ public record ReceivedMessage<T>(
         // An application's codec may keep or modify the bytes.
         final boolean needsCopy = message.isShared && encoding.codec() != Codec.text();
         final T value = encoding.decode(needsCopy ? message.value.clone() : message.value, message.sender);
+        if (value == message.value)
+        {
+            return (Message<T>)message;
+        }
         return new ReceivedMessage<>(
             message.topic, value, message.headers, message.sender, message.isLocal, message.publishedMs,
             message.isRedelivered, false);
