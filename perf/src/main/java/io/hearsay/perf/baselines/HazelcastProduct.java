@@ -125,6 +125,13 @@ final class HazelcastProduct implements Product
         return node.getCluster().getMembers().size();
     }
 
+    /** A topic has no back pressure, and discards messages when a receiver's event queue is full. */
+    @Override
+    public boolean isReliable()
+    {
+        return false;
+    }
+
     @Override
     public void publish(final byte[] message)
     {
