@@ -25,8 +25,13 @@ import java.util.function.Consumer;
  */
 final class HazelcastProduct implements Product
 {
-    /** Hazelcast warns at its start that it needs these for its best performance. */
+    /**
+     * Hazelcast warns at its start that it needs the module options for its best performance. If the common pool has
+     * only one thread, as on two CPUs, Hazelcast starts a thread for each stage of a future.
+     */
     static final List<String> JVM_FLAGS = List.of(
+        "-Djava.util.concurrent.ForkJoinPool.common.parallelism=" +
+            Math.max(2, Runtime.getRuntime().availableProcessors() - 1),
         "--add-modules=java.se",
         "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
         "--add-opens=java.base/java.lang=ALL-UNNAMED",
