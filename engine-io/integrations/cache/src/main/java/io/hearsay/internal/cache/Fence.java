@@ -1,13 +1,9 @@
 package io.hearsay.internal.cache;
 
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongPredicate;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import org.agrona.collections.Hashing;
@@ -34,7 +30,8 @@ final class Fence<K, V>
     private static final AtomicLong SEQUENCE = new AtomicLong();
 
     private final Cache<K, V> entries;
-    private final AtomicReferenceArray<Stripe<K>> stripes = new AtomicReferenceArray<>(STRIPES);
+    /** Each has the keys whose fingerprints select it, and is their lock. */
+    private final AtomicReferenceArray<KeyIndex<K>> stripes = new AtomicReferenceArray<>(STRIPES);
     /** Has the slots of the fingerprints, then those of the keys' hash codes, and then the slot of all keys. */
     private final AtomicReferenceArray<Mark> history =
         new AtomicReferenceArray<>(Collections.nCopies(ALL_KEYS_SLOT + 1, Mark.NONE).toArray(Mark[]::new));
@@ -50,14 +47,6 @@ final class Fence<K, V>
         {
             return excepted == writer && excepted != ANONYMOUS ? latestOfOthers : latest;
         }
-    }
-
-    /** The keys whose fingerprints select one lock. That lock guards all fields. */
-    private static final class Stripe<K>
-    {
-        /** The fingerprint of every cached key, and of some keys that Caffeine has evicted. */
-        private final Map<K, Long> keys = new HashMap<>();
-        private int pruningSize;
     }
 
     Fence(final Cache<K, V> entries)
@@ -82,20 +71,15 @@ final class Fence<K, V>
     /** Stores a value if the rule admits it, and returns true if it did. */
     boolean put(final K key, final long fingerprint, final V value, final long stamp, final long writer)
     {
-        final Stripe<K> stripe = stripe(fingerprint);
+        final KeyIndex<K> stripe = stripe(fingerprint);
         synchronized (stripe)
         {
             if (!admits(key, fingerprint, stamp, writer))
             {
                 return false;
             }
-            if (stripe.keys.size() >= stripe.pruningSize)
-            {
-                stripe.keys.keySet().removeIf(other -> !entries.asMap().containsKey(other));
-                stripe.pruningSize = 2 * stripe.keys.size() + 2;
-            }
+            stripe.add(fingerprint, key);
             entries.put(key, value);
-            stripe.keys.put(key, fingerprint);
             putCount.increment();
             return true;
         }
@@ -118,12 +102,13 @@ final class Fence<K, V>
     /** Invalidates a key, and replaces its value if the new value is not null and the rule admits it. */
     void write(final K key, final long fingerprint, final V value, final long stamp, final long writer)
     {
-        final Stripe<K> stripe = stripe(fingerprint);
+        final KeyIndex<K> stripe = stripe(fingerprint);
         synchronized (stripe)
         {
             if (value == null || !put(key, fingerprint, value, stamp, writer))
             {
-                remove(stripe, key);
+                stripe.remove(fingerprint, key);
+                entries.invalidate(key);
             }
             mark(keySlot(key), writer);
         }
@@ -132,11 +117,16 @@ final class Fence<K, V>
     /** Invalidates all keys with a fingerprint, and returns the number of entries that it has removed. */
     int invalidate(final long fingerprint)
     {
-        final Stripe<K> stripe = stripe(fingerprint);
+        final KeyIndex<K> stripe = stripe(fingerprint);
         synchronized (stripe)
         {
             mark(fingerprintSlot(fingerprint), ANONYMOUS);
-            return removeIf(stripe, other -> other == fingerprint);
+            int count = 0;
+            for (final K key : stripe.removeAll(fingerprint))
+            {
+                count += entries.asMap().remove(key) != null ? 1 : 0;
+            }
+            return count;
         }
     }
 
@@ -146,10 +136,13 @@ final class Fence<K, V>
         mark(ALL_KEYS_SLOT, writer);
         for (int i = 0; i < STRIPES; i++)
         {
-            final Stripe<K> stripe = stripes.get(i);
+            final KeyIndex<K> stripe = stripes.get(i);
             if (stripe != null)
             {
-                removeIf(stripe, fingerprint -> true);
+                synchronized (stripe)
+                {
+                    entries.invalidateAll(stripe.clear());
+                }
             }
         }
         entries.invalidateAll();
@@ -177,36 +170,16 @@ final class Fence<K, V>
         history.updateAndGet(slot, mark -> new Mark(SEQUENCE.incrementAndGet(), writer, mark.latestExcept(writer)));
     }
 
-    private int removeIf(final Stripe<K> stripe, final LongPredicate filter)
-    {
-        synchronized (stripe)
-        {
-            final List<K> keys = stripe.keys.entrySet().stream()
-                .filter(entry -> filter.test(entry.getValue())).map(Map.Entry::getKey).toList();
-            int count = 0;
-            for (final K key : keys)
-            {
-                count += remove(stripe, key) ? 1 : 0;
-            }
-            return count;
-        }
-    }
-
-    private boolean remove(final Stripe<K> stripe, final K key)
-    {
-        stripe.keys.remove(key);
-        return entries.asMap().remove(key) != null;
-    }
-
-    private Stripe<K> stripe(final long fingerprint)
+    private KeyIndex<K> stripe(final long fingerprint)
     {
         final int index = fingerprintSlot(fingerprint);
-        final Stripe<K> stripe = stripes.get(index);
+        final KeyIndex<K> stripe = stripes.get(index);
         if (stripe != null)
         {
             return stripe;
         }
-        return stripes.updateAndGet(index, other -> other == null ? new Stripe<>() : other);
+        return stripes.updateAndGet(
+            index, other -> other == null ? new KeyIndex<>(entries.asMap()::containsKey) : other);
     }
 
     private static int fingerprintSlot(final long fingerprint)
