@@ -30,15 +30,15 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(
     name = "hearsay",
     mixinStandardHelpOptions = true,
-    description = "Run, inspect and manage the nodes of a Hearsay cluster.",
-    subcommands = {
+    description = "Run, inspect and manage the nodes of a Hearsay cluster.")
+public final class HearsayCommand implements Runnable, ProcessContext.Owner
+{
+    private static final List<Class<?>> SUBCOMMANDS = List.of(
         NodeCommand.class, KeygenCommand.class, KeysCommand.class,
         PublishCommand.class, SendCommand.class, TailCommand.class, TopicsCommand.class, TableCommand.class,
         MembersCommand.class, StatCommand.class, RowCommand.Peers.class, RowCommand.Origins.class,
         RowCommand.Clients.class, LatencyCommand.class, ErrorsCommand.class, MetricsCommand.class,
-        JournalCommand.class})
-public final class HearsayCommand implements Runnable, ProcessContext.Owner
-{
+        JournalCommand.class);
     private static final String REPLACEMENT_CHARACTER = "\ufffd";
     private static final Set<String> WRITING_COMMANDS =
         Set.of("hearsay table put", "hearsay table remove", "hearsay publish", "hearsay send");
@@ -70,7 +70,7 @@ public final class HearsayCommand implements Runnable, ProcessContext.Owner
                 "'table put --stdin'.", CommandLine.ExitCode.USAGE));
         }
 
-        final int code = commandLine().setOut(text).setErr(err).execute(args);
+        final int code = commandLine(ProcessContext.REAL, args).setOut(text).setErr(err).execute(args);
         text.flush();
         System.exit(ProcessContext.REAL.output().exitCode(err, code));
     }
@@ -95,9 +95,13 @@ public final class HearsayCommand implements Runnable, ProcessContext.Owner
         return commandLine(ProcessContext.REAL);
     }
 
-    static CommandLine commandLine(final ProcessContext process)
+    /** Adds only the subcommand that the first argument names, if any, because picocli is slow to inspect each one. */
+    static CommandLine commandLine(final ProcessContext process, final String... arguments)
     {
         final CommandLine commandLine = new CommandLine(new HearsayCommand(process));
+        final String name = arguments.length == 0 ? "" : arguments[0];
+        SUBCOMMANDS.stream().filter(type -> type.getAnnotation(Command.class).name().equals(name)).findFirst()
+            .ifPresentOrElse(commandLine::addSubcommand, () -> SUBCOMMANDS.forEach(commandLine::addSubcommand));
         HelpLayout.install(commandLine);
         installVersion(commandLine);
         commandLine.setExecutionStrategy(result ->
@@ -109,8 +113,12 @@ public final class HearsayCommand implements Runnable, ProcessContext.Owner
         commandLine.setExpandAtFiles(false);
         // Treat unknown options of the table command as positional arguments, because a value such as a negative number
         // starts with a hyphen.
-        commandLine.getSubcommands().get(TableCommand.NAME).setUnmatchedOptionsArePositionalParams(true)
-            .setPosixClusteredShortOptionsAllowed(false); // A value such as -hot must not be taken for -h.
+        final CommandLine table = commandLine.getSubcommands().get(TableCommand.NAME);
+        if (table != null)
+        {
+            table.setUnmatchedOptionsArePositionalParams(true)
+                .setPosixClusteredShortOptionsAllowed(false); // A value such as -hot must not be taken for -h.
+        }
         register(commandLine, Instant.class, text -> HistoryParser.time(text, ZoneId.systemDefault()));
         register(commandLine, History.class, HistoryParser::parse);
         commandLine.setParameterExceptionHandler((ex, args) ->

@@ -1,6 +1,5 @@
 package io.hearsay.internal.cli;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -20,6 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class LinePublisher implements Runnable
 {
     private static final long STOP_CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final int INPUT_LENGTH = 64 * 1024;
 
     private final InputStream in;
     private final GossipClient client;
@@ -27,6 +27,9 @@ final class LinePublisher implements Runnable
     private final PrintWriter err;
     private final int valueOffset;
     private final int maxLength;
+    private final byte[] input = new byte[INPUT_LENGTH];
+    private int inputOffset;
+    private int inputLimit;
     private byte[] bytes = new byte[1_024];
     private final UnsafeBuffer line = new UnsafeBuffer(bytes);
     /** The number of input lines that were successfully passed to the engine for publication. */
@@ -60,7 +63,7 @@ final class LinePublisher implements Runnable
 
     LinePublisher(final InputStream in, final GossipClient client, final Options options, final PrintWriter err)
     {
-        this.in = new BufferedInputStream(in);
+        this.in = in;
         this.client = client;
         this.options = options;
         this.err = err;
@@ -166,26 +169,23 @@ final class LinePublisher implements Runnable
     {
         try
         {
-            long length = 0;
-            int next = in.read();
-            if (next < 0)
+            if (!hasInput())
             {
                 return -1;
             }
 
-            while (next >= 0 && (options.isSingleMessage() || next != '\n'))
+            long length = 0;
+            boolean isTerminated = false;
+            while (!isTerminated && hasInput())
             {
-                // Buffer one byte more than the maximum message length, because a trailing carriage return is removed
-                // later.
-                if (length <= maxLength)
-                {
-                    put(valueOffset + (int)length, (byte)next);
-                }
-                length++;
-                next = in.read();
+                final int end = options.isSingleMessage() ? inputLimit : endOfLine();
+                append(length, end - inputOffset);
+                length += end - inputOffset;
+                isTerminated = end < inputLimit;
+                inputOffset = isTerminated ? end + 1 : end;
             }
 
-            final boolean endsWithCarriageReturn = next == '\n' && length > 0 &&
+            final boolean endsWithCarriageReturn = isTerminated && length > 0 &&
                 length <= maxLength + 1 && bytes[valueOffset + (int)length - 1] == '\r';
             return endsWithCarriageReturn ? length - 1 : length;
         }
@@ -197,14 +197,41 @@ final class LinePublisher implements Runnable
         }
     }
 
-    private void put(final int index, final byte value)
+    /** Reads whatever is available once the previous input has been used. Returns false at the end of the stream. */
+    private boolean hasInput() throws IOException
     {
-        if (index == bytes.length)
+        if (inputOffset == inputLimit)
         {
-            bytes = Arrays.copyOf(bytes, 2 * index);
-            line.wrap(bytes);
+            inputOffset = 0;
+            inputLimit = in.read(input);
         }
-        bytes[index] = value;
+        return inputLimit > 0;
+    }
+
+    private int endOfLine()
+    {
+        int end = inputOffset;
+        while (end < inputLimit && input[end] != '\n')
+        {
+            end++;
+        }
+        return end;
+    }
+
+    /** Keeps one byte more than the maximum message length, because a trailing carriage return is removed later. */
+    private void append(final long lineLength, final int count)
+    {
+        final int keptCount = Math.clamp(maxLength + 1 - lineLength, 0, count);
+        if (keptCount > 0)
+        {
+            final int start = valueOffset + (int)lineLength;
+            if (start + keptCount > bytes.length)
+            {
+                bytes = Arrays.copyOf(bytes, Math.max(start + keptCount, 2 * bytes.length));
+                line.wrap(bytes);
+            }
+            System.arraycopy(input, inputOffset, bytes, start, keptCount);
+        }
     }
 
     void stop()

@@ -2,6 +2,7 @@ package io.hearsay.internal.cli;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -160,8 +161,10 @@ final class TableCommand implements Runnable
             final Map<byte[], byte[]> values = new TreeMap<>(Arrays::compareUnsigned);
             read(table, () -> table.forEach((buffer, keyAt, keyLength, valueAt, valueLength) ->
                 values.put(copy(buffer, keyAt, keyLength), copy(buffer, valueAt, valueLength))));
-            values.forEach((key, value) -> spec.commandLine().getOut().println(line(key, value, isJson)));
-            spec.commandLine().getOut().flush();
+            // Unlike println, append does not flush.
+            final PrintWriter out = spec.commandLine().getOut();
+            values.forEach((key, value) -> out.append(line(key, value, isJson)).append(System.lineSeparator()));
+            out.flush();
             return 0;
         });
     }

@@ -305,6 +305,36 @@ class ClientConsoleTest
     }
 
     @Test
+    void shouldPublishTheSameLinesHoweverTheInputArrives()
+    {
+        final String longLine = "x".repeat(70_000);
+        final byte[] text = ("a\r\n\n" + longLine + "\r\nlast").getBytes(UTF_8);
+        try (GossipEngine engine = GossipEngine.launch(context("a"));
+            GossipClient client = GossipClient.attach(engine.directory(), new ClientContext().deliverLocal(true)))
+        {
+            for (final int maxReadLength : List.of(1, 2, 1_000, text.length))
+            {
+                final ByteArrayInputStream input = new ByteArrayInputStream(text)
+                {
+                    @Override
+                    public int read(final byte[] bytes, final int offset, final int length)
+                    {
+                        return super.read(bytes, offset, Math.min(length, maxReadLength));
+                    }
+                };
+                final LinePublisher.Options options =
+                    new LinePublisher.Options(TOPIC, GossipClient.RELIABLE, false, false);
+                new LinePublisher(input, client, options, err).run();
+                final PrintStream stream = new PrintStream(out);
+                out.reset();
+
+                assertEquals(0, new ClientConsole(stream, err).print(client, MessagePrinter.raw(stream, err), 4));
+                assertEquals("a" + longLine + "last", out.toString(UTF_8));
+            }
+        }
+    }
+
+    @Test
     void shouldFailForALineThatIsTooLong()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a"));

@@ -31,7 +31,7 @@ final class CommandThread extends Process
     {
         final StandardOutput out = new StandardOutput(Channels.newOutputStream(output.sink()));
         final CommandLine commandLine = HearsayCommand.commandLine(new ProcessContext(
-            () -> Channels.newInputStream(input.source()), out, () -> false, shutdownHook::complete));
+            () -> Channels.newInputStream(input.source()), out, () -> false, shutdownHook::complete), args);
         commandLine.setOut(new LineFeedWriter(out));
         commandLine.setErr(new LineFeedWriter(Channels.newOutputStream(errors.sink())));
         try
