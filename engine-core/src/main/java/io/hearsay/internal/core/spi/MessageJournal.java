@@ -98,7 +98,7 @@ public interface MessageJournal
         return false;
     }
 
-    /** Makes the {@link #durablePosition()} reach a position without waiting for the next periodic sync. */
+    /** Makes the {@link #durablePosition()} reach a position without waiting for the next write or sync. */
     default void requestSync(final long position)
     {
     }

@@ -324,7 +324,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     @Override
     public long durablePosition()
     {
-        return context.isForced() ? writer.syncedPosition() : writer.writtenPosition();
+        return maintenance.durablePosition();
     }
 
     @Override
@@ -336,11 +336,17 @@ public final class Journal implements MessageJournal, AutoCloseable
     @Override
     public void requestSync(final long position)
     {
-        if (context.isForced() && position > writer.syncedPosition())
+        if (position > durablePosition())
         {
             maintenance.requestSync(position);
             signal.signal();
         }
+    }
+
+    /** Sets the thread-safe action that wakes the agent when a {@linkplain #requestSync requested} sync has ended. */
+    public void agentWaker(final Runnable waker)
+    {
+        maintenance.agentWaker(waker);
     }
 
     @Override

@@ -51,6 +51,8 @@ final class JournalMaintenance implements Agent
 
     /** The position that a receipt is waiting for. */
     private volatile long requestedPosition;
+    private long reportedPosition;
+    private volatile Runnable agentWaker = () -> {};
 
     /** Is odd during a cycle. */
     private volatile long phase;
@@ -110,6 +112,17 @@ final class JournalMaintenance implements Agent
     void requestSync(final long position)
     {
         requestedPosition = position;
+    }
+
+    void agentWaker(final Runnable waker)
+    {
+        agentWaker = waker;
+    }
+
+    /** Returns the position before which the records are as safe as the sync policy makes them. Thread-safe. */
+    long durablePosition()
+    {
+        return context.isForced() ? writer.syncedPosition() : writer.writtenPosition();
     }
 
     /** Returns a number that is odd during a cycle, and that changes with each cycle. Thread-safe. */
@@ -229,7 +242,9 @@ final class JournalMaintenance implements Agent
             members.flush(); // A replay needs the name and the identity of each sender in the journal.
             final int length = writer.write();
             hasWritten = length > 0;
-            final int work = sync(nowNs) + storeState(nowNs) + (length >= BUSY_LENGTH || !writer.isDrained() ? 1 : 0);
+            final int syncCount = sync(nowNs);
+            reportDurable();
+            final int work = syncCount + storeState(nowNs) + (length >= BUSY_LENGTH || !writer.isDrained() ? 1 : 0);
             context.conditions().clear(Warning.Code.JOURNAL_WRITE_FAILING);
             writeError = null;
             return work;
@@ -259,6 +274,17 @@ final class JournalMaintenance implements Agent
         writer.sync();
         syncNs = nowNs + context.timing().syncIntervalNs();
         return 1;
+    }
+
+    /** Wakes the agent for the receipt that it would otherwise notice only at its next poll. */
+    private void reportDurable()
+    {
+        final long requested = requestedPosition;
+        if (requested > reportedPosition && requested <= durablePosition())
+        {
+            reportedPosition = requested;
+            agentWaker.run();
+        }
     }
 
     private int storeState(final long nowNs) throws IOException

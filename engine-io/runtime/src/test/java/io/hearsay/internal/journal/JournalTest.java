@@ -431,6 +431,29 @@ class JournalTest
         assertEquals(1, fixture.names(".index").size());
     }
 
+    @Test
+    void shouldWakeTheAgentOnceWhenARequestedPositionIsDurable()
+    {
+        long sequence = 0;
+        for (final SyncPolicy policy : SyncPolicy.values())
+        {
+            final List<Long> durablePositions = new ArrayList<>();
+            final Journal journal = fixture.open(context -> context.syncPolicy(policy));
+            journal.agentWaker(() -> durablePositions.add(journal.durablePosition()));
+            fixture.append(1, ++sequence, 1, 10);
+            fixture.runMaintenance();
+
+            journal.append(fixture.batch, 0, fixture.putBatch(1, ++sequence, 1, 10), true, fixture.nowMs);
+            journal.requestSync(journal.position());
+            assertEquals(List.of(), durablePositions, policy.toString());
+            fixture.runMaintenance();
+            fixture.runMaintenance();
+
+            assertEquals(List.of(journal.position()), durablePositions, policy.toString());
+            fixture.close();
+        }
+    }
+
     /** A killed process leaves segments that were written but not synced to disk. */
     @Test
     void shouldSyncRecoveredSegments() throws IOException
