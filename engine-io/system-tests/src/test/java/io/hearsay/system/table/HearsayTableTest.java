@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -112,6 +114,68 @@ class HearsayTableTest extends SimulatedFixture
             assertEquals(i + ":" + i, reader.get("key"));
             get(writer.put("other", ""));
             assertSame(reader.get("key"), reader.get("key"));
+        }
+    }
+
+    @Test
+    void shouldGiveEachReadItsOwnMutableValue()
+    {
+        final Table<byte[]> writer = join("a").table("t", Codec.bytes());
+        final Table<byte[]> reader = join("b").table("t", Codec.bytes());
+
+        for (byte i = 1; i <= 3; i++)
+        {
+            get(writer.put("key", new byte[]{i}));
+            reader.get("key")[0] = -1;
+            reader.get("key")[0] = -2;
+            reader.entry("key").value()[0] = -3;
+            reader.entries("").get("key")[0] = -4;
+            assertArrayEquals(new byte[]{i}, reader.get("key"));
+        }
+    }
+
+    @Test
+    void shouldFindAKeyWithoutDecodingItUntilItIsGone()
+    {
+        final Table<String> writer = join("a").table("t");
+        final Table<Integer> reader = join("b").table("t", Codec.ofImmutable(
+            number -> Codec.text().encode("" + number), bytes -> Integer.valueOf(Codec.text().decode(bytes))));
+        final Map<String, Integer> map = reader.asMap();
+
+        get(writer.put("key", "no number"));
+        assertTrue(map.containsKey("key"));
+        assertThrows(CodecException.class, () -> reader.get("key"));
+        get(writer.put("key", "1"));
+        assertTrue(map.containsKey("key"));
+        assertEquals(1, reader.get("key"));
+        get(writer.remove("key"));
+        assertFalse(map.containsKey("key"));
+
+        reader.put("own", 2);
+        assertFalse(map.isEmpty());
+        await(() -> writer.get("own") != null, "the write");
+        assertTrue(map.containsKey("own"));
+        reader.remove("own");
+        assertFalse(map.containsKey("own"));
+        assertTrue(map.isEmpty());
+    }
+
+    @Test
+    void shouldReadATableThatIsLargerThanTheCache()
+    {
+        final Hearsay node = join("a", context -> context.option("hearsay.tableLength", "1m"));
+        final Table<String> table = node.table("t");
+        final int count = 7_500;
+
+        for (final String value : List.of("1", "2"))
+        {
+            get(table.putAll(IntStream.range(0, count).boxed().collect(Collectors.toMap(i -> "" + i, i -> value))));
+            final Table<String> second = node.table("t", Codec.ofImmutable(Codec.text()::encode, Codec.text()::decode));
+            for (int i = 0; i < 3 * count; i++)
+            {
+                assertEquals(value, table.get("" + i % count));
+                assertEquals(value, second.get("" + i % count));
+            }
         }
     }
 

@@ -494,6 +494,16 @@ public final class ClientTable implements SharedTable
     public int forEach(
         final DirectBuffer keyPrefix, final int prefixOffset, final int prefixLength, final ChangeHandler handler)
     {
+        return scan(keyPrefix, prefixOffset, prefixLength, Integer.MAX_VALUE, handler);
+    }
+
+    private int scan(
+        final DirectBuffer keyPrefix,
+        final int prefixOffset,
+        final int prefixLength,
+        final int limit,
+        final ChangeHandler handler)
+    {
         if (!access.enterForRead())
         {
             throw closed();
@@ -508,7 +518,7 @@ public final class ClientTable implements SharedTable
             {
                 throw notSynced();
             }
-            return scan.forEach(access, keyPrefix, prefixOffset, prefixLength, handler);
+            return scan.forEach(access, keyPrefix, prefixOffset, prefixLength, limit, handler);
         }
         finally
         {
@@ -519,9 +529,19 @@ public final class ClientTable implements SharedTable
     @Override
     public int size()
     {
-        final int size = forEach((buffer, keyOffset, keyLength, valueOffset, valueLength) -> {});
+        return count(Integer.MAX_VALUE);
+    }
+
+    public boolean isEmpty()
+    {
+        return count(1) == 0;
+    }
+
+    private int count(final int limit)
+    {
+        final int count = scan(EMPTY, 0, 0, limit, (buffer, keyOffset, keyLength, valueOffset, valueLength) -> {});
         header.clear();
-        return size;
+        return count;
     }
 
     @Override

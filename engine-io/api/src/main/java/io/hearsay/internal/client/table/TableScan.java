@@ -45,12 +45,13 @@ final class TableScan
         prefix = new KeyPrefix(name);
     }
 
-    /** Passes each value whose key has a prefix to the handler, and returns the number of values. */
+    /** Passes the values whose keys have a prefix to the handler, up to a limit, and returns their number. */
     int forEach(
         final ReplicaAccess access,
         final DirectBuffer keyPrefix,
         final int prefixOffset,
         final int prefixLength,
+        final int limit,
         final ChangeHandler handler)
     {
         if (isActive)
@@ -59,7 +60,7 @@ final class TableScan
             {
                 nested = new TableScan(name, header);
             }
-            return nested.forEach(access, keyPrefix, prefixOffset, prefixLength, handler);
+            return nested.forEach(access, keyPrefix, prefixOffset, prefixLength, limit, handler);
         }
 
         final TableReader source = access.source();
@@ -78,7 +79,7 @@ final class TableScan
         isActive = true;
         try
         {
-            return visit(pendingWrites, access.connection().nodeId(), handler);
+            return visit(pendingWrites, access.connection().nodeId(), limit, handler);
         }
         finally
         {
@@ -86,10 +87,11 @@ final class TableScan
         }
     }
 
-    private int visit(final PendingWrites pendingWrites, final long nodeId, final ChangeHandler handler)
+    private int visit(
+        final PendingWrites pendingWrites, final long nodeId, final int limit, final ChangeHandler handler)
     {
         int count = 0;
-        while (iterator.next())
+        while (count < limit && iterator.next())
         {
             if (!isPending(iterator.buffer(), 0))
             {
@@ -100,7 +102,7 @@ final class TableScan
         }
         for (int write = 0; write < end; write += ENTRY_OFFSET + writes.getInt(write + LENGTH_OFFSET))
         {
-            if (!pendingWrites.isRemoval(writes, write + ENTRY_OFFSET))
+            if (count < limit && !pendingWrites.isRemoval(writes, write + ENTRY_OFFSET))
             {
                 count++;
                 header.onPending(writes, write + ENTRY_OFFSET, nodeId);

@@ -40,6 +40,12 @@ public record Encoding<T>(Codec<T> codec, Supplier<String> subject)
         }
     }
 
+    /** Returns the bytes to decode if others need them too. An application's codec may keep or modify its argument. */
+    public byte[] protect(final byte[] shared)
+    {
+        return codec == Codec.text() ? shared : shared.clone();
+    }
+
     /**
      * Decodes a value.
      *

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import io.hearsay.Codec;
 import io.hearsay.CodecException;
 import io.hearsay.Member;
 import io.hearsay.Message;
@@ -62,9 +61,8 @@ public record ReceivedMessage<T>(
                 message.sender + "). Check the program that has sent it.", null);
         }
 
-        // An application's codec may keep or modify the bytes.
-        final boolean needsCopy = message.isShared && encoding.codec() != Codec.text();
-        final T value = encoding.decode(needsCopy ? message.value.clone() : message.value, message.sender);
+        final T value =
+            encoding.decode(message.isShared ? encoding.protect(message.value) : message.value, message.sender);
         if (value == message.value)
         {
             return (Message<T>)message;

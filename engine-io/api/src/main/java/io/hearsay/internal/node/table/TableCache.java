@@ -17,7 +17,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Hashing;
 
 /**
- * Owns the heap that a node retains for table reads: the decoded immutable values of all tables, and the idle readers
+ * Owns the heap that a node retains for table reads: the values of all tables, and the idle readers
  * with their buffers. Thread-safe, and never blocks a reader.
  * <p>
  * A cached value carries a {@link ReadStamp}, which changes to other keys rarely invalidate. If the engine runs in this
@@ -27,7 +27,9 @@ import org.agrona.collections.Hashing;
 public final class TableCache
 {
     /** The estimated heap usage of a cached value's bookkeeping in bytes. */
-    private static final int ENTRY_OVERHEAD = 384;
+    private static final int ENTRY_OVERHEAD = 288;
+    /** Once the cache is full, it admits one of this many values, because an eviction costs more than a miss. */
+    private static final int MISSES_PER_ADMISSION = 32;
     private static final int HEAP_FRACTION = 16;
     private static final int READER_SLOTS = 32;
     private static final int CHECKS_PER_STEP = 1_024;
@@ -39,6 +41,11 @@ public final class TableCache
 
     /** The sections that have values, so that new instances of a table find them. */
     private final Map<SectionKey, Section<?>> sections = new ConcurrentHashMap<>();
+
+    /** Is true from an eviction for lack of space until the cache has shrunk by a sixteenth. */
+    private volatile boolean isFull;
+    /** Threads may lose each other's updates, which only delays an admission. */
+    private int missCount;
 
     /** Guards the following fields and all changes to sections. No application code runs while it is held. */
     private final Lock lock = new ReentrantLock();
@@ -53,7 +60,7 @@ public final class TableCache
     }
 
     /** The values that one codec has decoded from one table. Only the cache may modify the map. */
-    record Section<V>(SectionKey key, ConcurrentHashMap<String, Cached<V>> values)
+    record Section<V>(SectionKey key, boolean keepsDecoded, ConcurrentHashMap<String, Cached<V>> values)
     {
     }
 
@@ -76,7 +83,8 @@ public final class TableCache
     static final class Cached<V>
     {
         final byte[] bytes;
-        final V value;
+        /** Is null until the bytes have been decoded, and for a mutable value. */
+        volatile V value;
         private final Section<V> section;
         private final String key;
         private final ReadStamp stamp;
@@ -113,7 +121,7 @@ public final class TableCache
         /** Estimates the heap usage in bytes, assuming that a decoded value is twice as long as its encoding. */
         private long length()
         {
-            return ENTRY_OVERHEAD + 2L * key.length() + 3L * bytes.length;
+            return ENTRY_OVERHEAD + 2L * key.length() + (section.keepsDecoded ? 3L : 1L) * bytes.length;
         }
     }
 
@@ -143,11 +151,17 @@ public final class TableCache
     }
 
     @SuppressWarnings("unchecked")
-    <V> Section<V> section(final String name, final Codec<V> codec)
+    <V> Section<V> section(final String name, final Codec<V> codec, final boolean keepsDecoded)
     {
         final SectionKey key = new SectionKey(name, codec);
         final Section<V> existing = (Section<V>)sections.get(key);
-        return existing == null ? new Section<>(key, new ConcurrentHashMap<>()) : existing;
+        return existing == null ? new Section<>(key, keepsDecoded, new ConcurrentHashMap<>()) : existing;
+    }
+
+    /** Returns true if the value of a key that is not in the cache should be {@linkplain #offer offered}. */
+    boolean admits()
+    {
+        return !isFull || ++missCount % MISSES_PER_ADMISSION == 0;
     }
 
     /** Adds a value, unless another thread is changing the cache. */
@@ -170,6 +184,7 @@ public final class TableCache
             }
             while (length > maxLength)
             {
+                isFull = true;
                 evict(evictionOrder.iterator().next());
             }
             // The key may have been removed after it was read, but before the latest sweep.
@@ -252,6 +267,10 @@ public final class TableCache
     {
         final Section<?> section = cached.section;
         length -= evictionOrder.remove(cached) ? cached.length() : 0;
+        if (isFull && length < maxLength - maxLength / 16)
+        {
+            isFull = false;
+        }
         section.values.remove(cached.key, cached);
         if (section.values.isEmpty() && sections.get(section.key) == section)
         {

@@ -60,9 +60,15 @@ final class TableMap<V> extends AbstractMap<String, V>
     }
 
     @Override
+    public boolean isEmpty()
+    {
+        return reads.isEmpty();
+    }
+
+    @Override
     public boolean containsKey(final Object key)
     {
-        return bytes(key) != null;
+        return key instanceof String text && reads.contains(text);
     }
 
     @Override
@@ -254,6 +260,12 @@ final class TableMap<V> extends AbstractMap<String, V>
         }
 
         @Override
+        public boolean isEmpty()
+        {
+            return reads.isEmpty();
+        }
+
+        @Override
         public boolean contains(final Object key)
         {
             return containsKey(key);
@@ -346,6 +358,12 @@ final class TableMap<V> extends AbstractMap<String, V>
         public int size()
         {
             return reads.size();
+        }
+
+        @Override
+        public boolean isEmpty()
+        {
+            return reads.isEmpty();
         }
 
         @Override

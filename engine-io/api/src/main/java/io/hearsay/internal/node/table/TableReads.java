@@ -24,8 +24,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads one table for any number of threads. Immutable values come from the node's {@link TableCache}. Once a cached
- * value is not current, the next read copies the bytes again, but decodes them only if they differ.
+ * Reads one table for any number of threads. The node's {@link TableCache} has the encoded values of recent reads, and
+ * their decoded values if those are immutable. Once a cached value is not current, the next read copies the bytes
+ * again, but decodes them only if they differ.
  */
 final class TableReads<V>
 {
@@ -36,6 +37,17 @@ final class TableReads<V>
     private final InitialCopy initialCopy;
     private final TableCache.Section<V> section;
     private final ConcurrentHashMap<String, Cached<V>> values;
+    private final boolean hasImmutableValues;
+
+    /** Names a value in an error message, which is rarely needed. */
+    private record Source(String key)
+    {
+        @Override
+        public String toString()
+        {
+            return "key " + key;
+        }
+    }
 
     private record Copy(
         ReadStamp stamp, byte[] bytes, long nodeId, long writtenAtUs, long expiresAtUs, boolean isEphemeral)
@@ -60,7 +72,8 @@ final class TableReads<V>
         this.encoding = encoding;
         this.client = client;
         this.cache = cache;
-        section = cache.section(name, encoding.codec());
+        hasImmutableValues = encoding.codec().hasImmutableValues();
+        section = cache.section(name, encoding.codec(), hasImmutableValues);
         values = section.values();
     }
 
@@ -79,8 +92,19 @@ final class TableReads<V>
 
     V get(final String key)
     {
-        final Cached<V> cached = values.get(key);
-        return cached != null && cached.isCurrent(client.tableGeneration()) ? cached.value : refresh(key);
+        final Cached<V> cached = find(key);
+        if (cached == null)
+        {
+            return null;
+        }
+
+        final V value = cached.value;
+        return value != null ? value : decode(key, cached);
+    }
+
+    boolean contains(final String key)
+    {
+        return find(key) != null;
     }
 
     TableEntry<V> entry(final String key)
@@ -121,6 +145,12 @@ final class TableReads<V>
         return read(reader -> reader.table().size());
     }
 
+    boolean isEmpty()
+    {
+        initialCopy.await(name);
+        return read(reader -> reader.table().isEmpty());
+    }
+
     /** Copies the keys in their natural order. */
     Set<String> copyKeys()
     {
@@ -145,26 +175,46 @@ final class TableReads<V>
     /** Decodes a value, unless the cache has the value for the same bytes. The codec may keep or modify the bytes. */
     V decode(final String key, final byte[] bytes)
     {
-        final Cached<V> cached = values.get(key);
-        return cached != null && Arrays.equals(cached.bytes, bytes) ?
-            cached.value : encoding.decode(bytes, "key " + key);
+        final V value = decodedValue(values.get(key), bytes);
+        return value != null ? value : encoding.decode(bytes, new Source(key));
     }
 
-    private V refresh(final String key)
+    private V decode(final String key, final Cached<V> cached)
+    {
+        final V value = encoding.decode(encoding.protect(cached.bytes), new Source(key));
+        if (hasImmutableValues)
+        {
+            cached.value = value;
+        }
+        return value;
+    }
+
+    private V decodedValue(final Cached<V> cached, final byte[] bytes)
+    {
+        return hasImmutableValues && cached != null && Arrays.equals(cached.bytes, bytes) ? cached.value : null;
+    }
+
+    /** Returns the current value of a key, which the cache may not have admitted, or null. */
+    private Cached<V> find(final String key)
+    {
+        final Cached<V> cached = values.get(key);
+        return cached != null && cached.isCurrent(client.tableGeneration()) ? cached : refresh(key, cached);
+    }
+
+    private Cached<V> refresh(final String key, final Cached<V> outdated)
     {
         final Copy copy = copyOrAwait(key);
         if (copy == null)
         {
             return null;
         }
-        if (!encoding.codec().hasImmutableValues())
-        {
-            return decode(key, copy.bytes);
-        }
 
-        final V value = decode(key, copy.bytes.clone());
-        cache.offer(new Cached<>(section, key, copy.stamp, copy.bytes, value));
-        return value;
+        final Cached<V> fresh = new Cached<>(section, key, copy.stamp, copy.bytes, decodedValue(outdated, copy.bytes));
+        if (outdated != null || cache.admits())
+        {
+            cache.offer(fresh);
+        }
+        return fresh;
     }
 
     private Copy copyOrAwait(final String key)
