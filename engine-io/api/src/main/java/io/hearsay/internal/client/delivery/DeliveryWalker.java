@@ -240,7 +240,10 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
             mark.onBroadcast();
         }
         header.origin = BatchFlyweight.origin(buffer, index);
-        header.member = null;
+        if (resumeCount == 0)
+        {
+            header.member = null;
+        }
         final int batchTopic = BatchFlyweight.topic(buffer, index);
         header.publishedMs = BatchFlyweight.publishedMs(buffer, index);
         header.hops = BatchFlyweight.hops(buffer, index);

@@ -149,8 +149,11 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
         }
     }
 
-    /** Delivers at most one message of a replay that has an end. Returns false if the files had nothing to read. */
-    public boolean pollOne(final MessageHandler handler)
+    /**
+     * Delivers up to a number of messages of a replay that has an end.
+     * Returns false if the files had nothing to read.
+     */
+    public boolean poll(final MessageHandler handler, final int limit)
     {
         exhaustedEnd = -1;
         final ControlledMessageHandler accepting = (buffer, offset, length, header) ->
@@ -158,7 +161,7 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
             handler.onMessage(buffer, offset, length, header);
             return ControlledMessageHandler.Action.CONTINUE;
         };
-        return poll(accepting, 1, endPosition) > 0 || exhaustedEnd < 0 || ring.size() > 0;
+        return poll(accepting, limit, endPosition) > 0 || exhaustedEnd < 0 || ring.size() > 0;
     }
 
     /** Returns true if everything before the end of the replay has been delivered. */

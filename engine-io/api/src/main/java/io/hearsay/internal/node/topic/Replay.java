@@ -33,12 +33,14 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
     /** The time for which a replay waits for a journal that has not stored a message, or cannot be read. */
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long REOPEN_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final int MESSAGES_PER_READ = 64;
 
     private final JournalSource source;
     private final TopicSubscription subscription;
     private final Cursor cursor;
     private final NextMark end;
-    private final Queue<Runnable> calls = new ArrayDeque<>(2);
+    /** The calls that have been read. Each becomes one call of the mailbox. */
+    private final Queue<Call> calls = new ArrayDeque<>(2);
 
     private volatile State state = State.QUEUED;
     private JournalReplay reader;
@@ -46,7 +48,10 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
     private long furthestPosition;
     private long waitedPosition;
     private long waitedNs;
-    private int length;
+
+    private record Call(int length, Runnable action)
+    {
+    }
 
     private enum State
     {
@@ -100,8 +105,7 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
             return;
         }
 
-        final Runnable call;
-        length = 0;
+        Call call = null;
         try
         {
             if (calls.isEmpty())
@@ -112,11 +116,12 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
         }
         finally
         {
-            subscription.mailbox.submitFirst(length, this); // A retry of the call must be able to precede this.
+            // A retry of the call must be able to precede this.
+            subscription.mailbox.submitFirst(call == null ? 0 : call.length, this);
         }
         if (call != null)
         {
-            call.run();
+            call.action.run();
         }
     }
 
@@ -147,7 +152,7 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
         {
             return false;
         }
-        if (!reader.isAtEnd() && reader.pollOne(this::onMessage))
+        if (!reader.isAtEnd() && reader.poll(this::onMessage, MESSAGES_PER_READ))
         {
             furthestPosition = Math.max(furthestPosition, reader.recordPosition());
             return true;
@@ -199,11 +204,11 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
             }
         }
         onGap(0, 1, 0, GapCause.NOT_IN_JOURNAL);
-        calls.add(() ->
+        calls.add(new Call(0, () ->
         {
             cursor.advanceTo(end.position(), false);
             state = State.DONE;
-        });
+        }));
     }
 
     private void onMessage(final DirectBuffer buffer, final int offset, final int size, final MessageHeader header)
@@ -211,11 +216,10 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
         if (subscription.selector.matches(header.topic(), buffer, offset, size))
         {
             final TopicName name = subscription.selector.nameOf(header.topic(), buffer, offset, size);
-            length = size;
             final Broadcast broadcast = new Broadcast(
                 ReceivedMessage.copyOf(name, buffer, offset, size, header), header.nodeId(),
                 ((DeliveredHeader)header).lastSequence(), reader.recordPosition(), false);
-            calls.add(() -> subscription.deliver(broadcast));
+            calls.add(new Call(size, () -> subscription.deliver(broadcast)));
         }
     }
 
@@ -225,7 +229,7 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
         final MessageGap gap = new MessageGap(publisherId, count, cause, subscription.topics(), true);
         // The node has reported a loss of this process when it occurred.
         final boolean isNew = cause != GapCause.LOST || reader.recordPosition() < source.openedPosition();
-        calls.add(() ->
+        calls.add(new Call(0, () ->
         {
             if (cause != GapCause.LOST || !cursor.covers(publisherId, last))
             {
@@ -235,7 +239,7 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
                 }
                 subscription.callGapHandler(gap);
             }
-        });
+        }));
     }
 
     private void closeReader()
@@ -249,6 +253,7 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
     public void close()
     {
         state = State.DONE;
+        calls.clear();
         closeReader();
     }
 }
