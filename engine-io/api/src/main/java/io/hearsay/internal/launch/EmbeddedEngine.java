@@ -161,7 +161,13 @@ public final class EmbeddedEngine implements GossipEngine
     /** Returns the live and the former members in one snapshot. */
     public List<Member> allMembers()
     {
-        return MemberSnapshot.listOf(counters.members());
+        return members(0);
+    }
+
+    /** Returns the member with a node ID if it is known, or all members for 0. */
+    public List<Member> members(final long nodeId)
+    {
+        return MemberSnapshot.listOf(counters.members(nodeId));
     }
 
     @Override

@@ -39,10 +39,10 @@ public final class CounterReader implements AutoCloseable
         return last == null ? counters.get(descriptor) : last[descriptor.ordinal()];
     }
 
-    /** Returns the known cluster members, or an empty list if the engine is closed. */
-    public synchronized List<MemberStatus> members()
+    /** Works like {@link EngineStatus#members(long)}, and returns an empty list if the engine is closed. */
+    public synchronized List<MemberStatus> members(final long nodeId)
     {
-        return last == null ? status.members() : List.of();
+        return last == null ? status.members(nodeId) : List.of();
     }
 
     /**

@@ -199,9 +199,10 @@ public final class EngineStatus implements AutoCloseable
     public List<MemberStatus> members(final long nodeId)
     {
         // The engine writes a member's description before its row, so the rows must be read first.
-        final List<StatusRow> rows = rows(CounterScope.MEMBER);
+        final List<StatusRow> rows =
+            nodeId == 0 ? rows(CounterScope.MEMBER) : tables.get(CounterScope.MEMBER).find(nodeId);
         final Map<Long, MemberEntry> entries = new HashMap<>();
-        for (int slot = 0; slot < descriptions.slotCount(); slot++)
+        for (int slot = 0; slot < descriptions.slotCount() && (nodeId == 0 || entries.get(nodeId) == null); slot++)
         {
             final long id = descriptions.nodeId(slot);
             if (id != 0 && (nodeId == 0 || nodeId == id))

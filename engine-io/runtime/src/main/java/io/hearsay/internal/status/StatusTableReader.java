@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
@@ -34,6 +35,7 @@ final class StatusTableReader
      */
     private static final int MAX_ATTEMPTS = 1_000;
 
+    private static final Pattern UNPRINTABLE = Pattern.compile("[^ -~]");
     private static final int MAX_COLUMNS = (ROWS_OFFSET - COLUMN_IDS_OFFSET) / Integer.BYTES;
 
     private final AtomicBuffer buffer;
@@ -77,19 +79,39 @@ final class StatusTableReader
         final List<StatusRow> rows = new ArrayList<>();
         for (int row = 0; row < rowCount; row++)
         {
-            if (copyOf(ROWS_OFFSET + row * rowLength))
+            final StatusRow current = refresh(row);
+            if (current != null)
             {
-                final int labelLength = copy.getInt(LABEL_LENGTH_OFFSET);
-                lastRows[row] =
-                    labelLength < 0 ? null : new StatusRow(copy.getLong(KEY_OFFSET), label(labelLength), values());
-            }
-            if (lastRows[row] != null)
-            {
-                rows.add(lastRows[row]);
+                rows.add(current);
             }
         }
-
         return rows;
+    }
+
+    /** Returns the row with a key, if there is one, without copying the others. */
+    List<StatusRow> find(final long key)
+    {
+        for (int row = 0; row < rowCount; row++)
+        {
+            final StatusRow current = buffer.getLong(ROWS_OFFSET + row * rowLength + KEY_OFFSET) == key ?
+                refresh(row) : null;
+            if (current != null && current.key() == key)
+            {
+                return List.of(current);
+            }
+        }
+        return List.of();
+    }
+
+    private StatusRow refresh(final int row)
+    {
+        if (copyOf(ROWS_OFFSET + row * rowLength))
+        {
+            final int labelLength = copy.getInt(LABEL_LENGTH_OFFSET);
+            lastRows[row] =
+                labelLength < 0 ? null : new StatusRow(copy.getLong(KEY_OFFSET), label(labelLength), values());
+        }
+        return lastRows[row];
     }
 
     private boolean copyOf(final int offset)
@@ -112,7 +134,7 @@ final class StatusTableReader
     private String label(final int length)
     {
         final String label = copy.getStringWithoutLengthAscii(LABEL_OFFSET, Math.min(length, MAX_LABEL_LENGTH));
-        return label.replaceAll("[^ -~]", "?");
+        return UNPRINTABLE.matcher(label).replaceAll("?");
     }
 
     private Map<CounterDescriptor, Long> values()

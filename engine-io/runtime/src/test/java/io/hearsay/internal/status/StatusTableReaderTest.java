@@ -44,6 +44,20 @@ class StatusTableReaderTest
             2);
     }
 
+    @Test
+    void shouldFindOnlyTheRowOfAKey()
+    {
+        table.allocate(0, "a");
+        table.allocate(2, "b");
+        write(0, 7);
+        write(2, 9);
+        final StatusTableReader reader = reader();
+
+        assertEquals(List.of(reader.read().get(1)), reader.find(9));
+        write(2, 8);
+        assertEquals(List.of(), reader.find(9));
+    }
+
     private StatusTableReader reader()
     {
         return new StatusTableReader(peers, CounterScope.PEER, ROWS);
