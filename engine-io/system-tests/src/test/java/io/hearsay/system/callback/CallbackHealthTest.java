@@ -1,6 +1,7 @@
 package io.hearsay.system.callback;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +14,7 @@ import io.hearsay.Topic;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.system.fixture.SimulatedFixture;
+import io.hearsay.system.swarm.LogCapture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +62,29 @@ class CallbackHealthTest extends SimulatedFixture
 
         release();
         await(() -> node.health().notices().size() == 1, "the notices of the released listeners to end");
+    }
+
+    @Test
+    void shouldLogAnErrorThatWasQueuedJustAfterTheErrorHandlerBlocked()
+    {
+        try (LogCapture log = new LogCapture())
+        {
+            final List<Throwable> logged = new ArrayList<>();
+            log.add(host("a"), logged::add);
+            final Hearsay node = create("a", builder -> builder.errorHandler(error -> block())).start();
+            final Topic<String> topic = node.topic("t");
+            topic.subscribe(message ->
+            {
+                throw new IllegalStateException(message.value());
+            });
+
+            topic.publish("first");
+            awaitBlocked();
+            topic.publish("second");
+
+            await(() -> logged.stream().anyMatch(error -> "second".equals(error.getMessage())), "the log record");
+            assertTrue(logged.stream().noneMatch(error -> "first".equals(error.getMessage())), logged.toString());
+        }
     }
 
     @Test

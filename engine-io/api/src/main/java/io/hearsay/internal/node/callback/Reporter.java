@@ -1,6 +1,10 @@
 package io.hearsay.internal.node.callback;
 
+import java.util.Deque;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 import io.hearsay.internal.core.spi.EventLog;
 import io.hearsay.internal.core.spi.Warning;
@@ -24,6 +28,8 @@ public final class Reporter implements EventLog
     private final Mailbox loggerCalls;
     private final ErrorHandler handler;
     private final ErrorHandler callbackErrorHandler;
+    /** The errors that have reached neither the application's handler nor the logger. */
+    private final Deque<Throwable> unseen = new ConcurrentLinkedDeque<>();
     private final AtomicLong discardedCount = new AtomicLong();
     private final boolean logsEvents;
 
@@ -46,13 +52,31 @@ public final class Reporter implements EventLog
     @Override
     public void onError(final Throwable error)
     {
-        if (handler != ErrorLogger.BLOCKING && handlerCalls.problem() != null)
+        if (handler != ErrorLogger.BLOCKING)
         {
-            trySubmit(loggerCalls, () -> ErrorLogger.BLOCKING.onError(error));
+            unseen.add(error);
+            logIfHandlerIsDelayed();
         }
-        if (!trySubmit(handlerCalls, () -> handler.onError(error)))
+        if (!trySubmit(handlerCalls, () -> handle(error)))
         {
+            unseen.removeLastOccurrence(error);
             discardedCount.incrementAndGet();
+        }
+    }
+
+    private void handle(final Throwable error)
+    {
+        unseen.remove(error);
+        handler.onError(error);
+    }
+
+    /** Includes the errors from before the delay was noticed, which the handler never gets if the node closes. */
+    private void logIfHandlerIsDelayed()
+    {
+        if (!unseen.isEmpty() && handlerCalls.problem() != null)
+        {
+            Stream.generate(unseen::poll).takeWhile(Objects::nonNull)
+                .forEach(error -> trySubmit(loggerCalls, () -> ErrorLogger.BLOCKING.onError(error)));
         }
     }
 
@@ -97,6 +121,7 @@ public final class Reporter implements EventLog
     public void onTimer()
     {
         mailboxes.onTimer();
+        logIfHandlerIsDelayed();
         if (discardedCount.get() > 0 && !handlerCalls.isFull())
         {
             onError(new Warning(Warning.Code.ERRORS_DISCARDED,
