@@ -120,22 +120,39 @@ public final class Operations implements Component
         }
     }
 
+    /** The writes of one call, which share their receipts because the caller sees only their combined outcome. */
+    public static final class Bulk
+    {
+        private Receipts.Pending latest;
+    }
+
     /** A table write or a cache invalidation. */
     private final class TableWrite implements Attempt
     {
         private final long startNs = host.nanoTime();
         private final LongSupplier action;
+        private final Bulk bulk;
         private Receipts.Pending receipt;
 
-        TableWrite(final LongSupplier action)
+        TableWrite(final LongSupplier action, final Bulk bulk)
         {
             this.action = action;
+            this.bulk = bulk;
         }
 
         @Override
         public long attempt(final long nowNs)
         {
-            receipt = tableReceipts.tryCreate(TABLE_FLOW, receiptDeadlineNs(startNs, nowNs));
+            final long deadlineNs = receiptDeadlineNs(startNs, nowNs);
+            if (bulk == null)
+            {
+                receipt = tableReceipts.tryCreate(TABLE_FLOW, deadlineNs);
+            }
+            else
+            {
+                receipt = tableReceipts.tryContinue(TABLE_FLOW, deadlineNs, bulk.latest);
+                bulk.latest = receipt;
+            }
             if (receipt == null)
             {
                 return TOO_MANY_FUTURES;
@@ -443,13 +460,14 @@ public final class Operations implements Component
     /**
      * Offers a table write or a cache invalidation, and returns the future of its receipt.
      *
+     * @param bulk is null for a write that needs a future of its own.
      * @param tooLong explains the length limit that the operation has exceeded.
      * @throws HearsayException if the operation is rejected.
      */
     public CompletableFuture<Receipt> write(
-        final LongSupplier action, final long timeoutNs, final Supplier<String> tooLong)
+        final LongSupplier action, final long timeoutNs, final Bulk bulk, final Supplier<String> tooLong)
     {
-        final TableWrite write = new TableWrite(action);
+        final TableWrite write = new TableWrite(action, bulk);
         final long result = offer(write, write.startNs, timeoutNs);
         if (timeoutNs > 0 && DirectCall.isActive())
         {

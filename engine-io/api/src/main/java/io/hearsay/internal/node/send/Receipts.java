@@ -489,25 +489,34 @@ final class Receipts
     {
         if (futureLimit.isScarce() && host.nanoTime() - progressNs >= SHARING_DELAY_NS)
         {
-            return tryShare(flow, deadlineNs);
+            final Batch open = openBatch;
+            final Batch batch = tryShare(flow, deadlineNs, open);
+            if (batch != open)
+            {
+                openBatch = batch;
+            }
+            return batch;
         }
 
         final FutureLimit.Permit permit = futureLimit.tryAcquire(flow, 1);
         return permit == null ? null : new Single(deadlineNs, permit);
     }
 
-    private Batch tryShare(final Object flow, final long deadlineNs)
+    /** Works like {@link #tryCreate}, but may return the previous receipt of the same caller, which may be null. */
+    Pending tryContinue(final Object flow, final long deadlineNs, final Pending previous)
     {
-        final Batch open = openBatch;
+        return tryShare(flow, deadlineNs, previous instanceof Batch batch ? batch : null);
+    }
+
+    private Batch tryShare(final Object flow, final long deadlineNs, final Batch open)
+    {
         if (open != null && open.tryJoin(deadlineNs))
         {
             return open;
         }
 
         final FutureLimit.Permit permit = futureLimit.tryAcquire(flow, 1);
-        final Batch batch = permit == null ? null : new Batch(deadlineNs, permit);
-        openBatch = batch;
-        return batch;
+        return permit == null ? null : new Batch(deadlineNs, permit);
     }
 
     private void add(final Group group)

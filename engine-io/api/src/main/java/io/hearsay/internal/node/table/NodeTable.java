@@ -174,7 +174,8 @@ public final class NodeTable<V> implements Table<V>
         {
             try
             {
-                return start(key, EMPTY, (table, keyBytes, none) -> table.withdraw(keyBytes, 0, keyBytes.capacity()));
+                return start(
+                    key, EMPTY, null, (table, keyBytes, none) -> table.withdraw(keyBytes, 0, keyBytes.capacity()));
             }
             catch (final BackPressureException ex)
             {
@@ -196,8 +197,9 @@ public final class NodeTable<V> implements Table<V>
     public CompletableFuture<Receipt> putAll(final Map<String, ? extends V> entries)
     {
         final List<Map.Entry<String, byte[]>> encoded = encodeAll(entries);
-        return operations.reporting(() -> writeAll(encoded, () ->
-            operations.all(encoded.iterator(), entry -> write(entry.getKey(), entry.getValue(), NodeTable::offerPut))));
+        final Operations.Bulk bulk = new Operations.Bulk();
+        return operations.reporting(() -> writeAll(encoded, () -> operations.all(encoded.iterator(), entry ->
+            operations.reporting(() -> start(entry.getKey(), entry.getValue(), bulk, NodeTable::offerPut)))));
     }
 
     private void writeAllOrThrow(final List<Map.Entry<String, byte[]>> entries, final Write write)
@@ -344,19 +346,21 @@ public final class NodeTable<V> implements Table<V>
 
     private CompletableFuture<Receipt> write(final String key, final byte[] value, final Write write)
     {
-        return operations.reporting(() -> start(key, value, write));
+        return operations.reporting(() -> start(key, value, null, write));
     }
 
     private void writeOrThrow(final String key, final byte[] value, final Write write)
     {
-        operations.reportFailure(start(key, value, write));
+        operations.reportFailure(start(key, value, null, write));
     }
 
-    private CompletableFuture<Receipt> start(final String key, final byte[] value, final Write write)
+    private CompletableFuture<Receipt> start(
+        final String key, final byte[] value, final Operations.Bulk bulk, final Write write)
     {
         final byte[] keyBytes = keyBytes(key);
         return operations.write(
-            action(keyBytes, value, write), Long.MAX_VALUE, () -> TableLimits.explain(keyBytes.length, value.length));
+            action(keyBytes, value, write), Long.MAX_VALUE, bulk,
+            () -> TableLimits.explain(keyBytes.length, value.length));
     }
 
     private static byte[] keyBytes(final String key)
