@@ -317,7 +317,7 @@ final class Application
             other.node.hasNodeId(member.nodeId()) && member.address().equals(other.host.transport().address()));
     }
 
-    /** Returns true if this process has learned the address of another one, directly or from its member entry. */
+    /** Returns true if this process has learned the address of another one from its member entry. */
     boolean hasAddressOf(final Application other)
     {
         return addressedIds.stream().anyMatch(other.node::hasNodeId) || node.isRunning() &&
@@ -325,9 +325,11 @@ final class Application
             .map(Member::nodeId).anyMatch(other.node::hasNodeId);
     }
 
+    /** A member without a record has no name. Its address is only the source of a packet, which is not probed. */
     private static boolean isAddressKnown(final Member member)
     {
-        return !member.address().isEmpty() || member.lastSeenAt().isPresent();
+        final boolean hasRecord = !member.name().equals(HexFormat.of().toHexDigits(member.nodeId()));
+        return hasRecord && (!member.address().isEmpty() || member.lastSeenAt().isPresent());
     }
 
     /** With certificates, each message must come with the identity of its sender. */

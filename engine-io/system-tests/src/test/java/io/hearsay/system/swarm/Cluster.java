@@ -671,11 +671,9 @@ final class Cluster implements AutoCloseable
     {
         final boolean startedTogether = Math.max(
             history.nodes.indexOf(process.node()), history.nodes.indexOf(other.node())) < initialSize;
-        // A node does not keep probing a joiner that none of its replies has reached.
-        final boolean hasMet = !process.node().presenceOf(other.node()).isEmpty() &&
-            history.nodes.stream().anyMatch(any -> any != other.node() && !other.node().presenceOf(any).isEmpty());
         return hasAsSeed(process, other) || other.hasMoved() && process.hasCurrentAddressOf(other) ||
-            !other.hasMoved() && (startedTogether || hasMet && process.hasAddressOf(other));
+            !other.hasMoved() &&
+            (startedTogether || !process.node().presenceOf(other.node()).isEmpty() && process.hasAddressOf(other));
     }
 
     private Optional<Application> oldest()
