@@ -460,7 +460,7 @@ public final class Operations implements Component
     /**
      * Offers a table write or a cache invalidation, and returns the future of its receipt.
      *
-     * @param bulk is null for a write that needs a future of its own.
+     * @param bulk is null for a write that needs a separate future.
      * @param tooLong explains the length limit that the operation has exceeded.
      * @throws HearsayException if the operation is rejected.
      */
