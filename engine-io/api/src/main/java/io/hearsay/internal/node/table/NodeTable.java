@@ -72,7 +72,6 @@ public final class NodeTable<V> implements Table<V>
         final TableCache cache,
         final InitialCopy initialCopy)
     {
-        TableLimits.requireValidName(name);
         this.name = name;
         this.client = client;
         this.operations = operations;
