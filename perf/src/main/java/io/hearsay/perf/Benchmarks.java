@@ -3,6 +3,7 @@ package io.hearsay.perf;
 import io.hearsay.perf.cycles.CycleTimesRig;
 import io.hearsay.perf.defaults.DefaultsRig;
 import io.hearsay.perf.defaults.RegressionRig;
+import io.hearsay.perf.defaults.TablesRig;
 import io.hearsay.perf.defaults.TransportRig;
 import io.hearsay.perf.link.FaultyMemberRig;
 import io.hearsay.perf.link.ShapedClusterRig;
@@ -46,7 +47,7 @@ public final class Benchmarks
     private static final List<Rig> RIGS = List.of(
         new CycleTimesRig(), new DefaultsRig(), new ExchangeRig(), new FaultyMemberRig(), new GrowthRig(),
         new HeadToHeadRig(), new MemoryRig(), new OneWayRig(), new RegressionRig(), new ScaleRig(),
-        new ShapedClusterRig(), new ShapedLinkRig(), new TransportRig());
+        new ShapedClusterRig(), new ShapedLinkRig(), new TablesRig(), new TransportRig());
     private static final String SHORT = "short";
     private static final Map<String, String[]> SHORT_PARAMETERS = Map.of(
         "algorithm", new String[]{"AES_256_OCB"},

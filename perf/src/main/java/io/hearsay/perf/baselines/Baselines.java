@@ -7,6 +7,9 @@ import org.agrona.concurrent.AgentInvoker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+
+import static io.hearsay.perf.baselines.TypedHearsayProduct.builder;
 
 /**
  * Creates the messaging systems that the benchmarks compare.
@@ -14,6 +17,8 @@ import java.util.Map;
 public final class Baselines
 {
     private static final String HEARSAY = "hearsay";
+    private static final String ATTACHED = "hearsay-attached";
+    private static final String POLLING = "hearsay-polling";
     private static final String NIO = "nio";
 
     private static final Map<String, List<String>> VARIANTS = Map.of(
@@ -70,20 +75,27 @@ public final class Baselines
         return system.equals("hazelcast") ? HazelcastProduct.JVM_FLAGS : List.of();
     }
 
+    /** Returns the system that must run in another process before a node of the given system can start. */
+    public static Optional<String> engineOf(final String system)
+    {
+        return system.equals(ATTACHED) ? Optional.of(POLLING) : Optional.empty();
+    }
+
     /** Starts a single node that runs on its own threads. */
     public static Product start(final String system, final NodeSpec spec, final DeliveryHandler handler)
         throws Exception
     {
         return switch (system)
         {
-            case HEARSAY -> new TypedHearsayProduct(spec, Hearsay.builder(), null, handler);
-            case "hearsay-direct" ->
-                new TypedHearsayProduct(spec, Hearsay.builder(), Hearsay.directExecutor(), handler);
+            case HEARSAY -> new TypedHearsayProduct(spec, builder(spec), null, handler);
+            case ATTACHED ->
+                new TypedHearsayProduct(spec, Hearsay.builder().attach(spec.engineDirectory()), null, handler);
+            case "hearsay-direct" -> new TypedHearsayProduct(spec, builder(spec), Hearsay.directExecutor(), handler);
             case "hearsay-no-warm-up" ->
-                new TypedHearsayProduct(spec, Hearsay.builder().option("hearsay.warmUp", "false"), null, handler);
+                new TypedHearsayProduct(spec, builder(spec).option("hearsay.warmUp", "false"), null, handler);
             case "hearsay-tcp" ->
-                new TypedHearsayProduct(spec, Hearsay.builder().option("hearsay.transport", "tcp"), null, handler);
-            case "hearsay-polling" -> new HearsayProduct(spec, new GossipEngine.Context(), handler);
+                new TypedHearsayProduct(spec, builder(spec).option("hearsay.transport", "tcp"), null, handler);
+            case POLLING -> new HearsayProduct(spec, new GossipEngine.Context(), handler);
             case "hearsay-max-lag" ->
                 new HearsayProduct(spec, new GossipEngine.Context().option("hearsay.maxLag", "500ms"), handler);
             case "aeron-mdc" -> new AeronProduct(spec, AeronProduct.Profile.SLOW_LINKS, handler);
@@ -93,11 +105,11 @@ public final class Baselines
             case "jgroups" -> new JGroupsProduct(spec, JGroupsProduct.Profile.THROUGHPUT, handler);
             case "jgroups-low-latency" -> new JGroupsProduct(spec, JGroupsProduct.Profile.LOW_LATENCY, handler);
             case "jgroups-nagle" -> new JGroupsProduct(spec, JGroupsProduct.Profile.NAGLE, handler);
+            case "map" -> new MapProduct();
             case "nats" -> new NatsProduct(spec, handler);
             case NIO -> new BlockingNioProduct(spec, handler);
             default -> throw new IllegalArgumentException(
-                "Unknown system " + system + ". Use hearsay, hearsay-direct, hearsay-no-warm-up, hearsay-tcp, " +
-                "hazelcast, jgroups, jgroups-low-latency, jgroups-nagle, nats or nio.");
+                "Unknown system " + system + ". Use one of those in perf/README.md.");
         };
     }
 }

@@ -12,6 +12,7 @@ import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import com.hazelcast.replicatedmap.ReplicatedMap;
 import com.hazelcast.topic.ITopic;
+import io.hearsay.Codec;
 
 import java.io.IOException;
 import java.util.List;
@@ -158,6 +159,12 @@ final class HazelcastProduct implements Product
     public void put(final String key, final byte[] value)
     {
         map.put(key, value);
+    }
+
+    @Override
+    public <V> ProductTable<?, V> openTable(final Codec<V> codec)
+    {
+        return new MapTable<>(node.<String, V>getReplicatedMap("entries"));
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import io.hearsay.Codec;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
@@ -91,15 +92,23 @@ final class HearsayProduct implements Product
     }
 
     HearsayProduct(final NodeSpec spec, final GossipEngine.Context context, final DeliveryHandler deliveryHandler)
+        throws IOException
     {
         nodes = new Node[0];
         journals = null;
+        if (spec.directory() == null)
+        {
+            context.directory(directory.path().resolve("node")).passphrase(PASSPHRASE);
+        }
+        else
+        {
+            context.directory(spec.engineDirectory()).keyFile(spec.keyFile());
+        }
         singleEngine = GossipEngine.launch(context
+            .nodeName("node-" + spec.index())
             .bind(NodeSpec.text(spec.address()))
             .option("hearsay.zone", spec.zone())
-            .directory(directory.path().resolve("node"))
-            .discovery(NodeSpec.text(spec.seed()))
-            .passphrase(PASSPHRASE));
+            .discovery(NodeSpec.text(spec.seed())));
         if (spec.isReceiver())
         {
             final GossipClient client = singleEngine.newClient(
@@ -230,6 +239,24 @@ final class HearsayProduct implements Product
             throw new IllegalStateException(
                 "Expected " + count + " members within " + JOIN_TIMEOUT_S + " s, but found " + singleEngine.members());
         }
+    }
+
+    @Override
+    public int memberCount()
+    {
+        return singleEngine.members().size();
+    }
+
+    @Override
+    public <V> ProductTable<?, V> openTable(final Codec<V> codec)
+    {
+        return new PollingTable<>(singleEngine.newClient(new ClientContext().publishOnly(true)), "entries", codec);
+    }
+
+    @Override
+    public long offHeapTableBytes()
+    {
+        return singleEngine.counter("table-used");
     }
 
     @Override

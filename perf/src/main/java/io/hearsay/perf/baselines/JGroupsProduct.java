@@ -1,11 +1,13 @@
 package io.hearsay.perf.baselines;
 
+import io.hearsay.Codec;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jgroups.BytesMessage;
 import org.jgroups.Header;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.Receiver;
+import org.jgroups.blocks.ReplicatedHashMap;
 import org.jgroups.conf.ClassConfigurator;
 import org.jgroups.conf.ConfiguratorFactory;
 import org.jgroups.conf.ProtocolStackConfigurator;
@@ -35,6 +37,7 @@ final class JGroupsProduct implements Product
 {
     private static final String CLUSTER = "load";
     private static final short TOPIC_HEADER_ID = 1_900;
+    private static final long STATE_TIMEOUT_MS = 60_000;
 
     private final JChannel channel;
     private final Map<String, Consumer<byte[]>> listeners = new ConcurrentHashMap<>();
@@ -212,6 +215,15 @@ final class JGroupsProduct implements Product
     public void put(final String key, final byte[] value)
     {
         publish(value);
+    }
+
+    /** The map takes over the channel, which then delivers no other messages. */
+    @Override
+    public <V> ProductTable<?, V> openTable(final Codec<V> codec) throws Exception
+    {
+        final ReplicatedHashMap<String, V> map = new ReplicatedHashMap<>(channel);
+        map.start(STATE_TIMEOUT_MS);
+        return new MapTable<>(map);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.hearsay.perf.baselines;
 
+import io.hearsay.internal.crypto.keys.KeyFile;
+
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,6 +28,23 @@ public record NodeSpec(int index, List<InetSocketAddress> addresses, boolean isR
     public InetSocketAddress seed()
     {
         return addresses.get(0);
+    }
+
+    /** Returns the directory of this node's Hearsay engine. */
+    public Path engineDirectory()
+    {
+        return directory.resolve("node-" + index);
+    }
+
+    /** Returns the key file of a Hearsay cluster, which the first node creates. */
+    Path keyFile() throws IOException
+    {
+        final Path file = directory.resolve("cluster.key");
+        if (index == 0)
+        {
+            KeyFile.generate(file);
+        }
+        return file;
     }
 
     static String text(final InetSocketAddress address)

@@ -1,5 +1,6 @@
 package io.hearsay.perf.baselines;
 
+import io.hearsay.Codec;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 import tools.jackson.databind.ObjectReader;
@@ -118,6 +119,18 @@ public interface Product extends AutoCloseable
     default void put(final String key, final byte[] value) throws IOException
     {
         throw new UnsupportedOperationException();
+    }
+
+    /** Opens the one table of the table benchmarks, and waits for its copy if the product tells when that ends. */
+    default <V> ProductTable<?, V> openTable(final Codec<V> codec) throws Exception
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Returns the bytes that table entries take outside the heap. */
+    default long offHeapTableBytes()
+    {
+        return 0;
     }
 
     /** Publishes a message from node 1 to which only node 0 subscribes. It is called by a listener. */

@@ -19,6 +19,12 @@ public final class StartupWait
     /** Polls a condition, which may also drive the cluster, until it holds. Fails after one minute. */
     public static void await(final BooleanSupplier condition, final String description)
     {
+        await(condition, description, 0);
+    }
+
+    /** Works like {@link #await(BooleanSupplier, String)} with longer pauses, which leave the CPUs to a measurement. */
+    public static void await(final BooleanSupplier condition, final String description, final int pauseMs)
+    {
         final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
         while (!condition.getAsBoolean())
         {
@@ -26,7 +32,7 @@ public final class StartupWait
             {
                 throw new IllegalStateException("Timed out after 60 s waiting until " + description + ".");
             }
-            LockSupport.parkNanos(POLL_INTERVAL_NS);
+            LockSupport.parkNanos(Math.max(POLL_INTERVAL_NS, TimeUnit.MILLISECONDS.toNanos(pauseMs)));
         }
     }
 }

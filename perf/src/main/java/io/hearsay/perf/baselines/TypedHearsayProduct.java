@@ -9,10 +9,8 @@ import io.hearsay.Message;
 import io.hearsay.Table;
 import io.hearsay.Topic;
 import io.hearsay.engine.GossipEngine;
-import io.hearsay.internal.crypto.keys.KeyFile;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -32,24 +30,21 @@ final class TypedHearsayProduct implements Product
     private final Endpoint<byte[], byte[]> echo;
     private Member server;
 
+    /** Returns a builder for a node with its own engine. */
+    static HearsayBuilder builder(final NodeSpec spec) throws IOException
+    {
+        return Hearsay.builder().option("hearsay.nodeName", "node-" + spec.index()).bind(NodeSpec.text(spec.address()))
+            .option("hearsay.discovery", NodeSpec.text(spec.seed())).keyFile(spec.keyFile())
+            .directory(spec.engineDirectory());
+    }
+
     /** Starts a node. If the executor is null, the listeners run on the default threads. */
     TypedHearsayProduct(
-        final NodeSpec spec,
-        final HearsayBuilder builder,
-        final Executor executor,
-        final DeliveryHandler handler)
-        throws IOException
+        final NodeSpec spec, final HearsayBuilder builder, final Executor executor, final DeliveryHandler handler)
     {
         this.executor = executor;
         isReceiver = spec.isReceiver();
-        final Path keyFile = spec.directory().resolve("cluster.key");
-        if (spec.index() == 0)
-        {
-            KeyFile.generate(keyFile);
-        }
-        node = builder.option("hearsay.nodeName", "node-" + spec.index()).bind(NodeSpec.text(spec.address()))
-            .option("hearsay.discovery", NodeSpec.text(spec.seed())).keyFile(keyFile)
-            .directory(spec.directory().resolve("node-" + spec.index())).build();
+        node = builder.build();
         topic = node.topic("events", Codec.bytes());
         echoes = node.topic("echoes", Codec.bytes());
         table = node.table("values", Codec.bytes());
@@ -120,6 +115,22 @@ final class TypedHearsayProduct implements Product
     public void put(final String key, final byte[] value)
     {
         table.put(key, value);
+    }
+
+    @Override
+    public <V> ProductTable<?, V> openTable(final Codec<V> codec)
+    {
+        if (!node.awaitInitialSync(TIMEOUT))
+        {
+            throw new IllegalStateException("The node has not copied the tables within " + TIMEOUT + ".");
+        }
+        return new TypedTable<>(node.table("entries", codec));
+    }
+
+    @Override
+    public long offHeapTableBytes()
+    {
+        return GossipEngine.of(node).counter("table-used");
     }
 
     @Override

@@ -11,9 +11,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -104,23 +102,18 @@ public final class DefaultsRig implements Rig
     {
         for (final Workload workload : workloads)
         {
-            final List<String> order = new ArrayList<>(clusters.keySet());
             final Map<String, DoubleStream.Builder> latenciesUs = new LinkedHashMap<>();
-            for (final String label : order)
+            for (final String label : clusters.keySet())
             {
                 latenciesUs.put(label, DoubleStream.builder());
                 clusters.get(label).rehearse(workload); // Another workload may have changed the compiled code.
             }
-            for (int i = 0; i < sliceCount; i++)
+            Contest.alternate(clusters.keySet(), sliceCount, label ->
             {
-                for (final String label : order)
-                {
-                    final ProcessCluster.Slice slice = clusters.get(label).measure(workload);
-                    slice.figures().forEach((figure, value) -> figures.add(workload.toString(), figure, label, value));
-                    Arrays.stream(slice.latenciesUs()).forEach(latenciesUs.get(label));
-                }
-                Collections.reverse(order); // A drift in the machine's speed then affects all clusters alike.
-            }
+                final ProcessCluster.Slice slice = clusters.get(label).measure(workload);
+                slice.figures().forEach((figure, value) -> figures.add(workload.toString(), figure, label, value));
+                Arrays.stream(slice.latenciesUs()).forEach(latenciesUs.get(label));
+            });
             if (!workload.isFlood())
             {
                 latenciesUs.forEach((label, all) ->

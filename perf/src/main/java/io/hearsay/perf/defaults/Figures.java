@@ -65,6 +65,26 @@ final class Figures
         }
     }
 
+    /** Adds one table, which compares each contender of a workload with the one whose first value came last. */
+    void reportAgainstLast(final Results results)
+    {
+        series.forEach((key, values) ->
+        {
+            final List<String> contenders = List.copyOf(values.keySet());
+            final String peer = contenders.getLast();
+            for (final String contender : contenders.subList(0, Math.max(1, contenders.size() - 1)))
+            {
+                for (int i = 0; i < values(key, contender).size(); i++)
+                {
+                    final double own = value(key, contender, i);
+                    final double other = value(key, peer, i);
+                    results.add(key.row().of("system", contender).of("peer", peer)
+                        .metric("system's", own).metric("peer's", other).metric("ratio", own / other));
+                }
+            }
+        });
+    }
+
     private Row ratios(final Key key, final int index, final String first, final List<String> others)
     {
         final Row row = key.row();

@@ -48,20 +48,24 @@ public final class NodeProcess implements DeliveryHandler
     private final LongAdder receivedCount = new LongAdder();
     private volatile Product product;
     private Flooder flooder;
+    private TableOperations<?, ?> table;
 
     private NodeProcess()
     {
     }
 
-    /** Serves the parent's commands. The arguments are the product, the node's index, a directory and all ports. */
+    /**
+     * Serves the parent's commands. The arguments are the product, the node's index, whether it is a receiver, a
+     * directory and all ports.
+     */
     public static void main(final String[] args) throws Exception
     {
         final NodeProcess process = new NodeProcess();
         final int index = Integer.parseInt(args[1]);
-        final List<InetSocketAddress> addresses = Arrays.stream(args).skip(3)
+        final List<InetSocketAddress> addresses = Arrays.stream(args).skip(4)
             .map(port -> new InetSocketAddress("127.0.0.1", Integer.parseInt(port))).toList();
         try (Product product = Baselines.start(
-            args[0], new NodeSpec(index, addresses, index > 0, "", Path.of(args[2])), process);
+            args[0], new NodeSpec(index, addresses, Boolean.parseBoolean(args[2]), "", Path.of(args[3])), process);
             Flooder flooder = new Flooder(product, process.receivedCount::increment))
         {
             process.product = product;
@@ -152,6 +156,9 @@ public final class NodeProcess implements DeliveryHandler
                 case "measured" -> latencyCount();
                 case "compiled" -> ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
                 case "allocated" -> allocatedBytes();
+                case "heap" -> usedHeapBytes();
+                case "stored" -> product.offHeapTableBytes();
+                case "table" -> serveTable(words);
                 case "datagrams" -> product.datagrams();
                 case "progress" -> receivedCount.sum() + " " + System.nanoTime();
                 case "profile" -> startProfile(Path.of(command.substring(command.indexOf(' ') + 1)));
@@ -168,6 +175,26 @@ public final class NodeProcess implements DeliveryHandler
         {
             throw new IllegalStateException(ex);
         }
+    }
+
+    private Object serveTable(final String[] words) throws Exception
+    {
+        return switch (words[1])
+        {
+            case "open" -> table = TableOperations.open(product, words[2]);
+            case "prepare" -> table.prepare(Integer.parseInt(words[2]), Integer.parseInt(words[3]), words[4]);
+            case "write" -> table.write(words[2], Integer.parseInt(words[3]));
+            case "await" -> table.await(Integer.parseInt(words[2]), Integer.parseInt(words[3]));
+            case "touch" -> table.touch();
+            case "read" -> table.read(words[2], Integer.parseInt(words[3]));
+            default -> throw new IllegalArgumentException("Unknown table command " + words[1] + ".");
+        };
+    }
+
+    private static long usedHeapBytes()
+    {
+        System.gc();
+        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
     /** Performs operations at a fixed rate per second. Pretending does everything except calling the product. */

@@ -14,10 +14,12 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
-/** Controls three processes of one product, of which the first initiates all operations. Not thread-safe. */
+/** Controls the processes of one product, of which the first initiates all operations. Not thread-safe. */
 final class ProcessCluster implements AutoCloseable
 {
     static final int NODES = 3;
@@ -35,8 +37,14 @@ final class ProcessCluster implements AutoCloseable
     private final String system;
     private final MemoryDirectory directory = MemoryDirectory.create();
     private final List<ChildJvm> nodes = new ArrayList<>();
+    private final List<ChildJvm> engines = new ArrayList<>();
+    private final List<String> flags;
+    private final List<String> launcher;
+    private final List<String> ports;
+    private final boolean hasReceivers;
     private final boolean isReliable;
-    private long firstStartNs;
+    private final long firstStartNs;
+    private int markerCount;
 
     /** The result of a flood. The rate and the delivered count are those of the slower receiver. */
     record Flood(double thousandsPerSecond, long sentCount, long deliveredCount)
@@ -62,26 +70,31 @@ final class ProcessCluster implements AutoCloseable
     /** Starts the processes through a launcher command, such as <code>nsenter</code>. */
     ProcessCluster(final String system, final List<String> flags, final List<String> launcher) throws IOException
     {
+        this(system, flags, launcher, NODES, true);
+    }
+
+    /** Starts up to {@link #NODES} nodes. All but the first receive the workloads if there are to be receivers. */
+    ProcessCluster(
+        final String system, final List<String> flags, final List<String> launcher, final int nodeCount,
+        final boolean hasReceivers) throws IOException
+    {
         this.system = system;
+        this.flags = Stream.concat(flags.stream(), Baselines.jvmFlags(system).stream()).toList();
+        this.launcher = launcher;
+        this.hasReceivers = hasReceivers;
         try
         {
-            final List<String> allFlags = new ArrayList<>(flags);
-            allFlags.addAll(Baselines.jvmFlags(system));
-            final List<String> ports = freePorts();
-            for (int i = 0; i < NODES; i++)
+            ports = freePorts();
+            final long startNs = System.nanoTime();
+            addNode();
+            firstStartNs = System.nanoTime() - startNs;
+            while (nodes.size() < nodeCount)
             {
-                final List<String> arguments = new ArrayList<>(List.of(system, "" + i, directory.path().toString()));
-                arguments.addAll(ports);
-                final long startNs = System.nanoTime();
-                nodes.add(ChildJvm.start(launcher, allFlags, NodeProcess.class, arguments.toArray(String[]::new)));
-                if (i == 0)
-                {
-                    firstStartNs = System.nanoTime() - startNs;
-                }
+                addNode();
             }
             for (final ChildJvm node : nodes)
             {
-                await(node, "members", NODES);
+                await(node, "members", nodeCount);
             }
             isReliable = Boolean.parseBoolean(nodes.get(0).call("reliable"));
         }
@@ -90,6 +103,54 @@ final class ProcessCluster implements AutoCloseable
             close();
             throw ex;
         }
+    }
+
+    /** Starts another node, preceded by its engine if that has its own process. */
+    void addNode() throws IOException
+    {
+        final Optional<String> engine = Baselines.engineOf(system);
+        if (engine.isPresent())
+        {
+            engines.add(launch(engine.get(), false));
+        }
+        nodes.add(launch(system, hasReceivers && !nodes.isEmpty()));
+    }
+
+    private ChildJvm launch(final String product, final boolean isReceiver) throws IOException
+    {
+        final List<String> arguments =
+            new ArrayList<>(List.of(product, "" + nodes.size(), "" + isReceiver, directory.path().toString()));
+        arguments.addAll(ports);
+        return ChildJvm.start(launcher, flags, NodeProcess.class, arguments.toArray(String[]::new));
+    }
+
+    int nodeCount()
+    {
+        return nodes.size();
+    }
+
+    /** Sends a command to a {@link NodeProcess}, and returns the response. */
+    String call(final int node, final String command) throws IOException
+    {
+        return nodes.get(node).call(command);
+    }
+
+    double number(final int node, final String command) throws IOException
+    {
+        return Double.parseDouble(call(node, command));
+    }
+
+    /** Returns the heap that a node uses after a garbage collection, plus the table entries outside its heap. */
+    double memoryBytes(final int node) throws IOException
+    {
+        final ChildJvm engine = (engines.isEmpty() ? nodes : engines).get(node);
+        return number(node, "heap") + Double.parseDouble(engine.call("stored"));
+    }
+
+    /** Returns the numbers from 1, with which a node marks the end of a series of writes. */
+    int nextMarker()
+    {
+        return ++markerCount;
     }
 
     /** Returns the time from launching the first process until its node had started. */
@@ -305,6 +366,7 @@ final class ProcessCluster implements AutoCloseable
     public void close()
     {
         CloseHelper.closeAll(nodes);
+        CloseHelper.closeAll(engines);
         directory.close();
     }
 
@@ -326,6 +388,7 @@ final class ProcessCluster implements AutoCloseable
     private List<Long> pids()
     {
         final List<Long> pids = new ArrayList<>(nodes.stream().map(ChildJvm::pid).toList());
+        engines.forEach(engine -> pids.add(engine.pid()));
         ProcessHandle.of(pids.get(0)).orElseThrow().children().forEach(child -> pids.add(child.pid()));
         return pids;
     }
