@@ -1,77 +1,21 @@
 package io.hearsay.internal.cli;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.jr.ob.JSON;
-
-/**
- * Configures jackson-jr for the <code>--json</code> output, which has one object per line.
- */
+/** Serves the commands that do not import {@link io.hearsay.internal.cli.json.JsonLines}. */
 final class JsonLines
 {
-    private static final JsonFactory FACTORY =
-        new JsonFactoryBuilder().disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
-    private static final JSON WRITER = JSON.builder(FACTORY).enable(JSON.Feature.WRITE_NULL_PROPERTIES).build();
-
     private JsonLines()
     {
     }
 
-    /**
-     * Serializes alternating field names and values as a JSON object. A byte array becomes text if it is UTF-8, and
-     * otherwise Base64, followed by a marker such as <code>"valueEncoding":"base64"</code>.
-     */
     static String object(final Object... namesAndValues)
     {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        for (int i = 0; i < namesAndValues.length; i += 2)
-        {
-            if (namesAndValues[i + 1] instanceof byte[] bytes)
-            {
-                putBytes(fields, (String)namesAndValues[i], bytes);
-            }
-            else
-            {
-                fields.put((String)namesAndValues[i], namesAndValues[i + 1]);
-            }
-        }
-        return object(fields);
-    }
-
-    private static void putBytes(final Map<String, Object> fields, final String name, final byte[] bytes)
-    {
-        try
-        {
-            fields.put(name, StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
-        }
-        catch (final CharacterCodingException ignore)
-        {
-            fields.put(name, Base64.getEncoder().encodeToString(bytes));
-            fields.put(name + "Encoding", "base64");
-        }
+        return io.hearsay.internal.cli.json.JsonLines.object(namesAndValues);
     }
 
     static String object(final Map<String, ?> fields)
     {
-        try
-        {
-            // Escape C1 control characters and Unicode bidirectional marks. The JSON writer leaves them unescaped, and
-            // a terminal would interpret them.
-            return SafeText.printable(WRITER.asString(fields));
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
+        return io.hearsay.internal.cli.json.JsonLines.object(fields);
     }
 }

@@ -1,8 +1,11 @@
 package io.hearsay.internal.cli;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +19,8 @@ import io.hearsay.engine.ChangeHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.OfferResult;
 import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.cli.json.JsonLineReader.InvalidLineException;
+import io.hearsay.internal.cli.json.JsonLines;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.status.TableSizes;
 import org.agrona.DirectBuffer;
@@ -42,7 +47,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
         "List, read and write replicated key-value tables.",
         "With --json, a key or value that is not UTF-8 is in Base64, and keyEncoding or valueEncoding is base64.",
         "Example: hearsay table put limits EURUSD 1000000",
-        "Example: hearsay table put models fraud --stdin < model.bin"})
+        "Example: hearsay table put models fraud --stdin < model.bin",
+        "Example: hearsay table export > tables.jsonl"})
 final class TableCommand implements Runnable
 {
     static final String NAME = "table";
@@ -248,6 +254,52 @@ final class TableCommand implements Runnable
         return 0;
     }
 
+    @Command(
+        name = "export", mixinStandardHelpOptions = true,
+        description = "Print a backup as JSON lines, with expiry times and without ephemeral entries.")
+    int export(
+        @Parameters(paramLabel = "TABLE", arity = "0..*", description = "Table names. Default: all tables.")
+        final List<String> names) throws IOException
+    {
+        final Path directory = target.running();
+        final PrintStream out = ProcessContext.of(spec).output().buffered();
+        try (GossipClient client = attach(directory))
+        {
+            final List<String> tables = names == null ? TableBackup.tableNames(client, directory) : names;
+            tables.forEach(TableLimits::requireValidName);
+            tables.forEach(name -> TableBackup.export(client, name, out));
+        }
+        out.flush();
+        return 0;
+    }
+
+    @Command(
+        name = "import", mixinStandardHelpOptions = true,
+        description = "Write the entries of a backup on all nodes. Writes nothing if a line is damaged.")
+    int restore(
+        @Parameters(paramLabel = "FILE", arity = "0..1", description = "The backup. Default: standard input.")
+        final Path file,
+        @Option(names = "--table", paramLabel = "TABLE", description = "Import a single table under this name.")
+        final String name) throws IOException
+    {
+        final boolean isStandardInput = file == null || file.toString().equals("-");
+        try (InputStream input = isStandardInput ? ProcessContext.of(spec).input().get() : Files.newInputStream(file))
+        {
+            final Path directory = target.running();
+            final List<TableBackup.Entry> entries = TableBackup.read(input, name);
+            try (GossipClient client = attach(directory))
+            {
+                spec.commandLine().getOut().println(TableBackup.restore(client, entries));
+                spec.commandLine().getOut().flush();
+            }
+            return 0;
+        }
+        catch (final InvalidLineException ex)
+        {
+            throw new IllegalStateException("Nothing was imported. " + ex.getMessage(), ex);
+        }
+    }
+
     private void reportIfIncomplete(final boolean isComplete)
     {
         if (!isComplete)
@@ -302,10 +354,15 @@ final class TableCommand implements Runnable
 
     private int withTable(final String name, final TableTask task) throws IOException
     {
-        try (GossipClient client = GossipClient.attach(target.running(), ClientConsole.context().publishOnly(true)))
+        try (GossipClient client = attach(target.running()))
         {
             return task.run(client, client.table(name));
         }
+    }
+
+    private static GossipClient attach(final Path directory)
+    {
+        return GossipClient.attach(directory, ClientConsole.context().publishOnly(true));
     }
 
     /** Waits for a write to be confirmed and returns the exit code. */
