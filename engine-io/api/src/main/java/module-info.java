@@ -21,8 +21,9 @@ module io.hearsay
     exports io.hearsay.internal.codec to io.hearsay.spring;
     exports io.hearsay.internal.launch to io.hearsay.cache, io.hearsay.monitoring, io.hearsay.spring;
     exports io.hearsay.internal.member to io.hearsay.cli;
-    exports io.hearsay.internal.node to io.hearsay.cache, io.hearsay.hibernate, io.hearsay.spring;
+    exports io.hearsay.internal.node to io.hearsay.cache, io.hearsay.cli, io.hearsay.hibernate, io.hearsay.spring;
     exports io.hearsay.internal.node.cache to io.hearsay.cache, io.hearsay.hibernate, io.hearsay.spring;
+    exports io.hearsay.internal.node.file to io.hearsay.cli, io.hearsay.monitoring;
     exports io.hearsay.internal.node.message to io.hearsay.spring;
 
     uses io.hearsay.internal.launch.MonitoringService;

@@ -1,5 +1,6 @@
 package io.hearsay;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -235,6 +236,22 @@ public interface Hearsay extends AutoCloseable
      * @throws IllegalArgumentException if the name is empty or too long.
      */
     <Q, R> Endpoint<Q, R> endpoint(String name, Codec<Q> requestCodec, Codec<R> responseCodec);
+
+    /**
+     * Opens a file store, of which this node keeps a complete copy in a directory. The node offers the files that the
+     * directory already has, and fetches the others once it has started.
+     *
+     * @param name      the name that identifies the store on all nodes: 1 to 100 ASCII letters, digits, dots,
+     *     underscores or hyphens.
+     * @param directory a directory for only this store and this node. It is created if necessary.
+     * @return the store, which is the same object for repeated calls until it is closed.
+     * @throws IllegalArgumentException if the name is invalid.
+     * @throws IllegalStateException if the directory is in use or belongs to another store or a later release, or if
+     *     this node has the store open in another directory.
+     * @throws java.io.UncheckedIOException if the directory cannot be created or read.
+     * @throws NodeClosedException if the node is closed.
+     */
+    FileStore files(String name, Path directory);
 
     /**
      * Adds a listener for the gaps of all topics, which are ranges of lost messages. It is not ordered relative to the

@@ -41,7 +41,7 @@ public final class HearsayCommand implements Runnable, ProcessContext.Owner
         JournalCommand.class);
     private static final String REPLACEMENT_CHARACTER = "\ufffd";
     private static final Set<String> WRITING_COMMANDS =
-        Set.of("hearsay table put", "hearsay table remove", "hearsay publish", "hearsay send");
+        Set.of("hearsay table put", "hearsay table remove", "hearsay table import", "hearsay publish", "hearsay send");
 
     @Spec
     private CommandSpec spec;

@@ -45,7 +45,7 @@ class ModulesTest
         new Layer(API, internal("metrics"), "io.prometheus.."),
         new Layer(API, "io.hearsay.aeron " + internal("aeron"), "io.aeron.."),
         new Layer(API, "io.hearsay.test " + internal("sim"), internal("simnet")),
-        new Layer(API, internal("cli"), internal("metrics"), "picocli.."),
+        new Layer(API, internal("cli"), internal("metrics"), "picocli..", "io.netty..", "javax.net.."),
         new Layer(CACHE, "io.hearsay.hibernate " + internal("hibernate"), "org.hibernate..", "jakarta.."),
         new Layer(
             CACHE, "io.hearsay.spring " + internal("spring"), internal("metrics"), "org.springframework..",
@@ -91,6 +91,7 @@ class ModulesTest
     @CsvSource({
         "topic, send|callback|message|lifecycle", "table, send|callback|message|lifecycle",
         "request, send|callback|message|lifecycle", "cache, send|callback|message|lifecycle",
+        "file, table|callback",
         "send, callback|message|lifecycle", "callback, lifecycle", "message, message", "lifecycle, lifecycle"})
     void shouldKeepTheFeaturesOfANodeIndependent(final String feature, final String lower)
     {
