@@ -1,7 +1,10 @@
 package io.hearsay.perf;
 
 import io.hearsay.perf.cycles.CycleTimesRig;
+import io.hearsay.perf.defaults.CachesRig;
+import io.hearsay.perf.defaults.CliRig;
 import io.hearsay.perf.defaults.DefaultsRig;
+import io.hearsay.perf.defaults.JournalRig;
 import io.hearsay.perf.defaults.RegressionRig;
 import io.hearsay.perf.defaults.TablesRig;
 import io.hearsay.perf.defaults.TransportRig;
@@ -45,9 +48,9 @@ import java.util.regex.Pattern;
 public final class Benchmarks
 {
     private static final List<Rig> RIGS = List.of(
-        new CycleTimesRig(), new DefaultsRig(), new ExchangeRig(), new FaultyMemberRig(), new GrowthRig(),
-        new HeadToHeadRig(), new MemoryRig(), new OneWayRig(), new RegressionRig(), new ScaleRig(),
-        new ShapedClusterRig(), new ShapedLinkRig(), new TablesRig(), new TransportRig());
+        new CachesRig(), new CliRig(), new CycleTimesRig(), new DefaultsRig(), new ExchangeRig(), new FaultyMemberRig(),
+        new GrowthRig(), new HeadToHeadRig(), new JournalRig(), new MemoryRig(), new OneWayRig(), new RegressionRig(),
+        new ScaleRig(), new ShapedClusterRig(), new ShapedLinkRig(), new TablesRig(), new TransportRig());
     private static final String SHORT = "short";
     private static final Map<String, String[]> SHORT_PARAMETERS = Map.of(
         "algorithm", new String[]{"AES_256_OCB"},

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import static io.hearsay.perf.baselines.TypedHearsayProduct.builder;
+import static io.hearsay.perf.baselines.TypedHearsayProduct.builderWithoutKey;
 
 /**
  * Creates the messaging systems that the benchmarks compare.
@@ -72,7 +73,12 @@ public final class Baselines
     /** Returns the flags that a system recommends for the JVM of a single node, in addition to those of Hearsay. */
     public static List<String> jvmFlags(final String system)
     {
-        return system.equals("hazelcast") ? HazelcastProduct.JVM_FLAGS : List.of();
+        return switch (system)
+        {
+            case "hazelcast" -> HazelcastProduct.JVM_FLAGS;
+            case "chronicle" -> ChronicleProduct.JVM_FLAGS;
+            default -> List.of();
+        };
     }
 
     /** Returns the system that must run in another process before a node of the given system can start. */
@@ -95,6 +101,8 @@ public final class Baselines
                 new TypedHearsayProduct(spec, builder(spec).option("hearsay.warmUp", "false"), null, handler);
             case "hearsay-tcp" ->
                 new TypedHearsayProduct(spec, builder(spec).option("hearsay.transport", "tcp"), null, handler);
+            case "hearsay-certificates" ->
+                new TypedHearsayProduct(spec, builderWithoutKey(spec).certificates(spec.certificates()), null, handler);
             case POLLING -> new HearsayProduct(spec, new GossipEngine.Context(), handler);
             case "hearsay-max-lag" ->
                 new HearsayProduct(spec, new GossipEngine.Context().option("hearsay.maxLag", "500ms"), handler);
@@ -105,8 +113,10 @@ public final class Baselines
             case "jgroups" -> new JGroupsProduct(spec, JGroupsProduct.Profile.THROUGHPUT, handler);
             case "jgroups-low-latency" -> new JGroupsProduct(spec, JGroupsProduct.Profile.LOW_LATENCY, handler);
             case "jgroups-nagle" -> new JGroupsProduct(spec, JGroupsProduct.Profile.NAGLE, handler);
-            case "map" -> new MapProduct();
-            case "nats" -> new NatsProduct(spec, handler);
+            case "map", "caffeine" -> new LocalProduct();
+            case "chronicle" -> new ChronicleProduct(spec);
+            case "nats" -> new NatsProduct(spec, false, handler);
+            case "jetstream" -> new NatsProduct(spec, true, handler);
             case NIO -> new BlockingNioProduct(spec, handler);
             default -> throw new IllegalArgumentException(
                 "Unknown system " + system + ". Use one of those in perf/README.md.");

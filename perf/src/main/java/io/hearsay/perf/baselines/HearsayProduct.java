@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -13,7 +14,9 @@ import io.hearsay.Codec;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.History;
 import io.hearsay.engine.MessageHandler;
+import io.hearsay.engine.OfferResult;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
@@ -42,7 +45,7 @@ final class HearsayProduct implements Product
     private static final long JOURNAL_LENGTH = 512L * 1024 * 1024;
     static final int POLL_LIMIT = 256;
     private static final int KEEP_ALIVE_MASK = 63;
-    private static final int JOIN_TIMEOUT_S = 60;
+    private static final int TIMEOUT_S = 60;
     private static final long RETRY_NS = TimeUnit.MICROSECONDS.toNanos(500);
     private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(1);
     static final String PASSPHRASE = "shared passphrase for loopback benchmarks";
@@ -54,6 +57,9 @@ final class HearsayProduct implements Product
     private final Path journals;
     /** The engine of a single node, or null under a {@link LoadSpec}. */
     private final GossipEngine singleEngine;
+    private final UnsafeBuffer published = new UnsafeBuffer(0, 0);
+    private GossipClient publisher;
+    private long publishedPosition;
 
     HearsayProduct(final LoadSpec spec, final DeliveryHandler deliveryHandler)
     {
@@ -234,10 +240,10 @@ final class HearsayProduct implements Product
     @Override
     public void awaitMembers(final int count)
     {
-        if (!singleEngine.awaitMembers(count, JOIN_TIMEOUT_S, TimeUnit.SECONDS))
+        if (!singleEngine.awaitMembers(count, TIMEOUT_S, TimeUnit.SECONDS))
         {
             throw new IllegalStateException(
-                "Expected " + count + " members within " + JOIN_TIMEOUT_S + " s, but found " + singleEngine.members());
+                "Expected " + count + " members within " + TIMEOUT_S + " s, but found " + singleEngine.members());
         }
     }
 
@@ -245,6 +251,56 @@ final class HearsayProduct implements Product
     public int memberCount()
     {
         return singleEngine.members().size();
+    }
+
+    /** Only one thread at a time may publish. */
+    @Override
+    public void publish(final byte[] message)
+    {
+        if (publisher == null)
+        {
+            publisher = singleEngine.newClient(new ClientContext().publishOnly(true));
+        }
+        published.wrap(message);
+        publishedPosition =
+            publisher.offer(published, 0, message.length, 0, GossipClient.RELIABLE, TIMEOUT_S, TimeUnit.SECONDS);
+        if (publishedPosition < 0)
+        {
+            throw new IllegalStateException("The offer failed with " + OfferResult.of(publishedPosition) + ".");
+        }
+    }
+
+    @Override
+    public CompletableFuture<?> publishWithReceipt(final byte[] message)
+    {
+        publish(message);
+        if (!publisher.awaitConfirmed(publishedPosition, TIMEOUT_S, TimeUnit.SECONDS))
+        {
+            throw new IllegalStateException("The message was not confirmed within " + TIMEOUT_S + " s.");
+        }
+        return CompletableFuture.completedFuture(message);
+    }
+
+    @Override
+    public void replay(final int count, final boolean isDurable)
+    {
+        if (isDurable)
+        {
+            throw new UnsupportedOperationException("The polling API has no durable subscriptions.");
+        }
+        final ClientContext context = new ClientContext().deliverLocal(true).history(History.inJournal());
+        try (GossipClient client = singleEngine.newClient(context))
+        {
+            final int[] deliveredCount = new int[1];
+            final MessageHandler counter = (_, _, _, _) -> deliveredCount[0]++;
+            while (deliveredCount[0] < count)
+            {
+                if (client.poll(counter, POLL_LIMIT) == 0 && !client.awaitDelivery(TIMEOUT_S, TimeUnit.SECONDS))
+                {
+                    throw new IllegalStateException("Replayed " + deliveredCount[0] + " of " + count + " messages.");
+                }
+            }
+        }
     }
 
     @Override

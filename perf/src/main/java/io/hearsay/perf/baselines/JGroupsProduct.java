@@ -2,7 +2,9 @@ package io.hearsay.perf.baselines;
 
 import io.hearsay.Codec;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jgroups.Address;
 import org.jgroups.BytesMessage;
+import org.jgroups.EmptyMessage;
 import org.jgroups.Header;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
@@ -17,6 +19,8 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -39,11 +43,17 @@ final class JGroupsProduct implements Product
     private static final short TOPIC_HEADER_ID = 1_900;
     private static final long STATE_TIMEOUT_MS = 60_000;
 
+    /** Marks a broadcast that each receiver acknowledges with an empty unicast, and that unicast. */
+    private static final TopicHeader RECEIPTS = new TopicHeader("receipts");
+
     private final JChannel channel;
     private final Map<String, Consumer<byte[]>> listeners = new ConcurrentHashMap<>();
 
     /** The responses arrive in the order of the requests. */
     private final Queue<CompletableFuture<byte[]>> responses = new ConcurrentLinkedQueue<>();
+
+    /** Each member acknowledges the broadcasts in their order. */
+    private final Queue<CompletableFuture<Void>> receipts = new ConcurrentLinkedQueue<>();
 
     enum Profile
     {
@@ -136,8 +146,10 @@ final class JGroupsProduct implements Product
     private final class Node implements Receiver
     {
         private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
+        private final Map<Address, Long> ackCounts = new HashMap<>();
         private final int number;
         private final DeliveryHandler deliveryHandler;
+        private long receiptCount;
 
         Node(final int number, final DeliveryHandler deliveryHandler)
         {
@@ -149,9 +161,17 @@ final class JGroupsProduct implements Product
         public synchronized void receive(final Message message)
         {
             final TopicHeader topic = message.getHeader(TOPIC_HEADER_ID);
-            if (topic != null)
+            if (topic != null && topic.name.equals(RECEIPTS.name))
             {
-                listeners.get(topic.name).accept(payload(message));
+                onReceiptMessage(message);
+            }
+            else if (topic != null)
+            {
+                final Consumer<byte[]> listener = listeners.get(topic.name);
+                if (listener != null)
+                {
+                    listener.accept(payload(message));
+                }
             }
             else if (message.getDest() == null)
             {
@@ -165,6 +185,23 @@ final class JGroupsProduct implements Product
             else
             {
                 send(new BytesMessage(message.getSrc(), payload(message)));
+            }
+        }
+
+        private void onReceiptMessage(final Message message)
+        {
+            if (message.getDest() == null)
+            {
+                deliveryHandler.onMessage(number, payload(message));
+                send(new EmptyMessage(message.getSrc()).putHeader(TOPIC_HEADER_ID, RECEIPTS));
+                return;
+            }
+
+            ackCounts.merge(message.getSrc(), 1L, Long::sum);
+            if (ackCounts.size() == memberCount() - 1 && Collections.min(ackCounts.values()) > receiptCount)
+            {
+                receiptCount++;
+                receipts.remove().complete(null);
             }
         }
 
@@ -201,6 +238,15 @@ final class JGroupsProduct implements Product
     public void publish(final byte[] message)
     {
         send(broadcast(message));
+    }
+
+    @Override
+    public CompletableFuture<?> publishWithReceipt(final byte[] message)
+    {
+        final CompletableFuture<Void> receipt = new CompletableFuture<>();
+        receipts.add(receipt);
+        send(broadcast(message).putHeader(TOPIC_HEADER_ID, RECEIPTS));
+        return receipt;
     }
 
     @Override

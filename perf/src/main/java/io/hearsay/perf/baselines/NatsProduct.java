@@ -3,9 +3,12 @@ package io.hearsay.perf.baselines;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.ErrorListener;
+import io.nats.client.JetStream;
+import io.nats.client.JetStreamApiException;
 import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.nats.client.api.StreamConfiguration;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,16 +30,25 @@ final class NatsProduct implements Product
     private final int nodeCount;
     private final Process server;
     private final Connection connection;
+    private final JetStream jetStream;
     private final Dispatcher dispatcher;
     private final boolean isReceiver;
 
-    NatsProduct(final NodeSpec spec, final DeliveryHandler handler) throws IOException, InterruptedException
+    /** With JetStream, a stream in the journal's directory stores the broadcasts and acknowledges them. */
+    NatsProduct(final NodeSpec spec, final boolean hasJetStream, final DeliveryHandler handler)
+        throws IOException, InterruptedException, JetStreamApiException
     {
         nodeCount = spec.addresses().size();
-        server = spec.index() > 0 ? null : startServer(spec);
+        server = spec.index() > 0 ? null : startServer(spec, hasJetStream);
         // Drops are reported as a result, and the first node has to wait for its server.
         connection = Nats.connectReconnectOnConnect(new Options.Builder().server("nats://" + NodeSpec.text(spec.seed()))
             .reconnectWait(Duration.ofMillis(10)).maxReconnects(-1).errorListener(new ErrorListener() {}).build());
+        jetStream = hasJetStream ? connection.jetStream() : null;
+        if (hasJetStream && server != null)
+        {
+            connection.jetStreamManagement()
+                .addStream(StreamConfiguration.builder().name("events").subjects("events").build());
+        }
 
         isReceiver = spec.isReceiver();
         dispatcher = connection.createDispatcher(message -> handler.onMessage(spec.index(), message.getData()));
@@ -48,11 +60,12 @@ final class NatsProduct implements Product
         }
     }
 
-    private static Process startServer(final NodeSpec spec) throws IOException
+    private static Process startServer(final NodeSpec spec, final boolean hasJetStream) throws IOException
     {
         final Path config = Files.writeString(
             spec.directory().resolve("nats.conf"),
-            "listen: " + NodeSpec.text(spec.seed()) + "\nmax_pending: 2GB\nwrite_deadline: \"60s\"\n");
+            "listen: " + NodeSpec.text(spec.seed()) + "\nmax_pending: 2GB\nwrite_deadline: \"60s\"\n" +
+            (hasJetStream ? "jetstream { store_dir: \"" + spec.journalDirectory() + "\" }\n" : ""));
         return new ProcessBuilder("nats-server", "-c", config.toString())
             .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
     }
@@ -73,6 +86,12 @@ final class NatsProduct implements Product
     public void publish(final byte[] message)
     {
         connection.publish("events", message);
+    }
+
+    @Override
+    public CompletableFuture<?> publishWithReceipt(final byte[] message)
+    {
+        return jetStream.publishAsync("events", message);
     }
 
     @Override

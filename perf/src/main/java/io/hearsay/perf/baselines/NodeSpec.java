@@ -1,5 +1,6 @@
 package io.hearsay.perf.baselines;
 
+import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.crypto.keys.KeyFile;
 
 import java.io.IOException;
@@ -31,9 +32,33 @@ public record NodeSpec(int index, List<InetSocketAddress> addresses, boolean isR
     }
 
     /** Returns the directory of this node's Hearsay engine. */
-    public Path engineDirectory()
+    Path engineDirectory()
+    {
+        return engineDirectory(directory, index);
+    }
+
+    /** Returns the directory of a node's Hearsay engine within the directory that all nodes share. */
+    public static Path engineDirectory(final Path directory, final int index)
     {
         return directory.resolve("node-" + index);
+    }
+
+    /** Returns the directory in which a product stores messages. All products take it from Hearsay's option. */
+    Path journalDirectory()
+    {
+        return Path.of(System.getProperty("hearsay.journal"));
+    }
+
+    /** Returns the directory with the certificate that all nodes share, which the first node creates. */
+    Path certificates()
+    {
+        final Path certificates = directory.resolve("tls");
+        if (index == 0)
+        {
+            final TestCa ca = new TestCa("benchmark");
+            ca.issue("node").writeTo(certificates, ca);
+        }
+        return certificates;
     }
 
     /** Returns the key file of a Hearsay cluster, which the first node creates. */

@@ -78,7 +78,7 @@ public interface Product extends AutoCloseable
     /** Blocks until the given number of nodes, including this one, can communicate. */
     default void awaitMembers(final int count)
     {
-        StartupWait.await(() -> memberCount() == count, "all nodes are members");
+        StartupWait.await(() -> memberCount() >= count, "all nodes are members", 1);
     }
 
     /** Returns false if the product drops messages instead of slowing the publisher. */
@@ -95,6 +95,24 @@ public interface Product extends AutoCloseable
 
     /** Broadcasts a message, which the caller does not modify afterward. Blocks during back pressure. Thread-safe. */
     default void publish(final byte[] message) throws IOException
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Works like {@link #publish}. The future completes when the other nodes or the journal have the message. */
+    default CompletableFuture<?> publishWithReceipt(final byte[] message)
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Reads messages from the start of the journal, or from the position that the one durable reader has stored. */
+    default void replay(final int count, final boolean isDurable)
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Starts a Spring application whose caches have a Caffeine specification. */
+    default SpringCaches openCaches(final String spec)
     {
         throw new UnsupportedOperationException();
     }

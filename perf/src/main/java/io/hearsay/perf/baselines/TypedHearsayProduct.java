@@ -6,14 +6,18 @@ import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.Member;
 import io.hearsay.Message;
+import io.hearsay.Subscription;
+import io.hearsay.SubscriptionOptions;
 import io.hearsay.Table;
 import io.hearsay.Topic;
 import io.hearsay.engine.GossipEngine;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** The typed API of Hearsay with a cluster key, which makes it the only product that encrypts. */
@@ -30,12 +34,16 @@ final class TypedHearsayProduct implements Product
     private final Endpoint<byte[], byte[]> echo;
     private Member server;
 
-    /** Returns a builder for a node with its own engine. */
+    /** Returns a builder for a node with its own engine and the cluster's key. */
     static HearsayBuilder builder(final NodeSpec spec) throws IOException
     {
+        return builderWithoutKey(spec).keyFile(spec.keyFile());
+    }
+
+    static HearsayBuilder builderWithoutKey(final NodeSpec spec)
+    {
         return Hearsay.builder().option("hearsay.nodeName", "node-" + spec.index()).bind(NodeSpec.text(spec.address()))
-            .option("hearsay.discovery", NodeSpec.text(spec.seed())).keyFile(spec.keyFile())
-            .directory(spec.engineDirectory());
+            .option("hearsay.discovery", NodeSpec.text(spec.seed())).directory(spec.engineDirectory());
     }
 
     /** Starts a node. If the executor is null, the listeners run on the default threads. */
@@ -88,6 +96,39 @@ final class TypedHearsayProduct implements Product
     public void publish(final byte[] message)
     {
         topic.publish(message);
+    }
+
+    @Override
+    public CompletableFuture<?> publishWithReceipt(final byte[] message)
+    {
+        return topic.publish(message);
+    }
+
+    @Override
+    public void replay(final int count, final boolean isDurable)
+    {
+        final CompletableFuture<Void> end = new CompletableFuture<>();
+        final int[] deliveredCount = new int[1];
+        final SubscriptionOptions options = isDurable ?
+            SubscriptionOptions.defaults().durable("reader") :
+            SubscriptionOptions.defaults().historySince(Instant.EPOCH);
+        final Consumer<Message<byte[]>> listener = message ->
+        {
+            if (++deliveredCount[0] == count)
+            {
+                end.complete(null);
+            }
+        };
+        try (Subscription subscription = topic.subscribe(listener, options))
+        {
+            (count == 0 ? subscription.ready() : end).orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+        }
+    }
+
+    @Override
+    public SpringCaches openCaches(final String spec)
+    {
+        return SpringCaches.ofHearsay(node, spec);
     }
 
     @Override

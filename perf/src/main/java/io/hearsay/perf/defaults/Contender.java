@@ -24,6 +24,11 @@ record Contender(String label, String system, List<String> flags)
         return new Contender(label, system, Stream.concat(flags.stream(), Stream.of(moreFlags)).toList());
     }
 
+    Contender labeled(final String newLabel)
+    {
+        return new Contender(newLabel, system, flags);
+    }
+
     /** Starts a number of nodes that subscribe to nothing. */
     ProcessCluster start(final int nodeCount) throws IOException
     {

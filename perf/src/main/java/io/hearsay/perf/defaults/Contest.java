@@ -15,6 +15,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Lets contenders take turns at the rows of a rig, and reports each row on closing, relative to its last contender.
@@ -29,6 +31,7 @@ final class Contest implements AutoCloseable
     static final int SLICE_MS = 100;
     private static final int MIN_REHEARSALS = 2;
     private static final int MAX_REHEARSALS = 20;
+    private static final long MAX_REHEARSING_NS = TimeUnit.SECONDS.toNanos(6);
     private static final int IDLE_COMPILER_PERCENT = 10;
 
     private final RigOptions options;
@@ -98,23 +101,18 @@ final class Contest implements AutoCloseable
         return rows.contains(row);
     }
 
-    /** Returns the selected contenders of Hearsay followed by a peer, all of which have some further JVM flags. */
-    List<Contender> contenders(final String peer, final String... flags) throws IOException
+    /** Returns the selected contenders of Hearsay, followed by the given peers. */
+    List<Contender> contenders(final String... peers) throws IOException
     {
         final List<Contender> contenders = new ArrayList<>(Contender.of(options.texts("systems", "hearsay"), builds));
-        contenders.add(new Contender(peer, peer, List.of()));
+        Stream.of(peers).forEach(peer -> contenders.add(new Contender(peer, peer, List.of())));
         final String profiles = options.text("profile", "");
-        for (int i = 0; i < contenders.size(); i++)
+        if (!profiles.isEmpty())
         {
-            Contender contender = contenders.get(i).with(flags);
-            if (!profiles.isEmpty())
-            {
-                final Path file = Files.createDirectories(Path.of(profiles))
-                    .resolve(contender.label().replaceAll("\\W", "-") + "-%p.jfr");
-                contender = contender.with(
-                    "-XX:StartFlightRecording=settings=profile,filename=" + file, "-Xlog:jfr+startup=off");
-            }
-            contenders.set(i, contender);
+            final Path directory = Files.createDirectories(Path.of(profiles));
+            contenders.replaceAll(contender -> contender.with(
+                "-Xlog:jfr+startup=off", "-XX:StartFlightRecording=settings=profile,filename=" +
+                directory.resolve(contender.label().replaceAll("\\W", "-") + "-%p.jfr")));
         }
         return contenders;
     }
@@ -138,11 +136,12 @@ final class Contest implements AutoCloseable
         }
     }
 
-    /** Repeats an action until the JIT compilers of a cluster are nearly idle during it, or for a number of times. */
+    /** Repeats an action until the JIT compilers of a cluster are nearly idle during it, or until a limit. */
     static void rehearse(final ProcessCluster cluster, final int maxCount, final Turn<ProcessCluster> action)
         throws IOException
     {
-        for (int i = 1; i <= maxCount; i++)
+        final long startNs = System.nanoTime();
+        for (int i = 1; i <= maxCount && System.nanoTime() - startNs < MAX_REHEARSING_NS; i++)
         {
             final ProcessUsage before = cluster.usage();
             action.take(cluster);
@@ -158,12 +157,13 @@ final class Contest implements AutoCloseable
         throws IOException
     {
         clusters.forEach(cluster -> rehearse(cluster, MAX_REHEARSALS, _ -> cluster.call(0, command)));
-        inSlices(clusters, label -> add(row, figure, label.getKey(), label.getValue().number(0, command)));
+        inSlices(
+            clusters.byLabel.entrySet(), turn -> add(row, figure, turn.getKey(), turn.getValue().number(0, command)));
     }
 
-    void inSlices(final Clusters clusters, final Turn<Map.Entry<String, ProcessCluster>> turn) throws IOException
+    <T> void inSlices(final Collection<T> contenders, final Turn<T> turn) throws IOException
     {
-        alternate(clusters.byLabel.entrySet(), options.number("slices", 5), turn);
+        alternate(contenders, options.number("slices", 5), turn);
     }
 
     <T> void inRounds(final List<T> contenders, final Turn<T> turn) throws IOException

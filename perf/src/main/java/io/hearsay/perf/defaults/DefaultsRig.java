@@ -38,6 +38,7 @@ public final class DefaultsRig implements Rig
     private static final String COUNTS = "counts";
     private static final String DEFAULT_WORKLOADS =
         "start,flood,json,1k,threads,topics,open-requests,64k,1m,request-1m,request,put,echo,idle";
+    private static final String LONG_MESSAGES = "-Dhearsay.publicationRingLength=32m";
 
     private static final int FIRST_COUNT = 1_000;
     private static final int FIRST_FLOOD_MS = 1_000;
@@ -69,7 +70,8 @@ public final class DefaultsRig implements Rig
 
                 for (final Contender contender : contenders)
                 {
-                    final ProcessCluster cluster = contender.start();
+                    final ProcessCluster cluster =
+                        (workloads.contains(Workload.FLOOD_16M) ? contender.with(LONG_MESSAGES) : contender).start();
                     clusters.put(contender.label(), cluster);
                     final Row ramp = new Row().of("system", contender.label());
                     cluster.warmUp(workloads, options.number("warmup", 15), ramp);
@@ -133,7 +135,8 @@ public final class DefaultsRig implements Rig
                 {
                     final String label = contender.label();
                     pauseMs(SETTLE_MS);
-                    figures.add(START, Figure.START, label, cluster.startMs());
+                    figures.add(START, Figure.START, label, cluster.startMs(0));
+                    figures.add(START, Figure.JOIN, label, cluster.startMs(1));
                     figures.add(START, Figure.MEMORY, label, cluster.usage().residentMegabytes() / NODES);
 
                     final int rate = Workload.ONE_WAY.rate();

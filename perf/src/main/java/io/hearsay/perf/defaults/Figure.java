@@ -7,6 +7,7 @@ import org.jspecify.annotations.NullMarked;
 enum Figure
 {
     START("first process, ms"),
+    JOIN("second process, ms"),
     MEMORY("RSS, MB"),
     RATE("thousand/s"),
     TIME("µs per message"),

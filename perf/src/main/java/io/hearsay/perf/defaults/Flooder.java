@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -22,13 +23,15 @@ import java.util.function.Consumer;
 final class Flooder implements AutoCloseable
 {
     private static final int THREADS = 8;
+    private static final int VIRTUAL_THREADS = 1_000;
     private static final int TOPICS = 1_000;
-    private static final int OPEN_REQUESTS = 256;
+    private static final int OPEN_OPERATIONS = 256;
 
     private final Product product;
     private final Runnable onReceived;
     private final Map<Workload, Operation> operations = new EnumMap<>(Workload.class);
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "flooder"));
+    private final ExecutorService virtualThreads = Executors.newVirtualThreadPerTaskExecutor();
     private final List<Future<Long>> counts = new ArrayList<>();
     private volatile boolean isFlooding;
 
@@ -40,6 +43,11 @@ final class Flooder implements AutoCloseable
     private interface Operation
     {
         void perform(long sequence) throws IOException, InterruptedException;
+    }
+
+    private interface Start
+    {
+        CompletableFuture<?> start() throws IOException;
     }
 
     /** The callback runs for each message or response that reaches this node on the topics and requests of a flood. */
@@ -56,7 +64,10 @@ final class Flooder implements AutoCloseable
         {
             case JSON -> publishJson();
             case TOPICS -> publishOnTopics(workload.length());
-            case OPEN_REQUESTS -> request(workload.length());
+            case OPEN_REQUESTS -> keepOpen(() -> product.request(new byte[workload.length()]));
+            case OPEN_RECEIPTS -> keepOpen(() -> product.publishWithReceipt(new byte[workload.length()]));
+            case UNSUBSCRIBED -> publishUnsubscribed(workload.length());
+            case VIRTUAL_THREADS -> publishAndYield(workload.length());
             default -> sequence -> product.publish(new byte[workload.length()]);
         });
     }
@@ -68,9 +79,16 @@ final class Flooder implements AutoCloseable
             throw new IllegalStateException("The flood " + workload + " has not been prepared.");
         });
         isFlooding = true;
-        for (int i = 0; i < (workload == Workload.THREADS ? THREADS : 1); i++)
+        final int threadCount = switch (workload)
         {
-            counts.add(threads.submit(() -> flood(operation)));
+            case THREADS -> THREADS;
+            case VIRTUAL_THREADS -> VIRTUAL_THREADS;
+            default -> 1;
+        };
+        final ExecutorService executor = workload == Workload.VIRTUAL_THREADS ? virtualThreads : threads;
+        for (int i = 0; i < threadCount; i++)
+        {
+            counts.add(executor.submit(() -> flood(operation)));
         }
     }
 
@@ -92,6 +110,7 @@ final class Flooder implements AutoCloseable
     {
         isFlooding = false;
         threads.shutdownNow();
+        virtualThreads.shutdownNow();
     }
 
     private long flood(final Operation operation) throws IOException, InterruptedException
@@ -120,14 +139,39 @@ final class Flooder implements AutoCloseable
         return sequence -> topics.get((int)(sequence % TOPICS)).accept(new byte[length]);
     }
 
-    /** A failed request is not counted, so the cluster reports it as missing. */
-    private Operation request(final int length)
+    /** A virtual thread is not preempted, so it yields as one that serves requests would block between them. */
+    private Operation publishAndYield(final int length)
     {
-        final Semaphore permits = new Semaphore(OPEN_REQUESTS);
+        return sequence ->
+        {
+            product.publish(new byte[length]);
+            Thread.yield();
+        };
+    }
+
+    /** Only the sender opens the topic, and it counts its own messages. */
+    private Operation publishUnsubscribed(final int length)
+    {
+        final List<Consumer<byte[]>> topic = new ArrayList<>();
+        return sequence ->
+        {
+            if (topic.isEmpty())
+            {
+                topic.add(product.openTopic("unsubscribed", message -> {}));
+            }
+            topic.getFirst().accept(new byte[length]);
+            onReceived.run();
+        };
+    }
+
+    /** A failed operation is not counted, so the cluster reports it as missing. */
+    private Operation keepOpen(final Start start)
+    {
+        final Semaphore permits = new Semaphore(OPEN_OPERATIONS);
         return sequence ->
         {
             permits.acquire();
-            product.request(new byte[length]).whenComplete((response, failure) ->
+            start.start().whenComplete((response, failure) ->
             {
                 if (failure == null)
                 {

@@ -2,6 +2,7 @@ package io.hearsay.perf.defaults;
 
 import org.jspecify.annotations.NullMarked;
 
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.UUID;
 
@@ -20,6 +21,11 @@ enum KeyPattern
 
     /** Characters that take three bytes in UTF-8. */
     UNICODE;
+
+    static KeyPattern of(final String name)
+    {
+        return valueOf(name.toUpperCase(Locale.ROOT));
+    }
 
     String prefix(final int group)
     {

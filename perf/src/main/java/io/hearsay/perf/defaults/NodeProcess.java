@@ -49,6 +49,7 @@ public final class NodeProcess implements DeliveryHandler
     private volatile Product product;
     private Flooder flooder;
     private TableOperations<?, ?> table;
+    private CacheOperations cache;
 
     private NodeProcess()
     {
@@ -149,7 +150,7 @@ public final class NodeProcess implements DeliveryHandler
         {
             return String.valueOf(switch (words[0])
             {
-                case "members" -> product.memberCount();
+                case "members" -> awaitMembers(Integer.parseInt(words[1]));
                 case "reliable" -> product.isReliable();
                 case "received" -> receivedCount.sum();
                 case "latencies" -> takeLatencies();
@@ -158,7 +159,12 @@ public final class NodeProcess implements DeliveryHandler
                 case "allocated" -> allocatedBytes();
                 case "heap" -> usedHeapBytes();
                 case "stored" -> product.offHeapTableBytes();
-                case "table" -> serveTable(words);
+                case "open-table" -> table = TableOperations.open(product, words[1]);
+                case "table" -> table.serve(words);
+                case "open-cache" ->
+                    cache = new CacheOperations(product, Integer.parseInt(words[1]), KeyPattern.of(words[2]));
+                case "cache" -> cache.serve(words);
+                case "journal" -> JournalOperations.serve(product, words);
                 case "datagrams" -> product.datagrams();
                 case "progress" -> receivedCount.sum() + " " + System.nanoTime();
                 case "profile" -> startProfile(Path.of(command.substring(command.indexOf(' ') + 1)));
@@ -177,18 +183,10 @@ public final class NodeProcess implements DeliveryHandler
         }
     }
 
-    private Object serveTable(final String[] words) throws Exception
+    private int awaitMembers(final int count)
     {
-        return switch (words[1])
-        {
-            case "open" -> table = TableOperations.open(product, words[2]);
-            case "prepare" -> table.prepare(Integer.parseInt(words[2]), Integer.parseInt(words[3]), words[4]);
-            case "write" -> table.write(words[2], Integer.parseInt(words[3]));
-            case "await" -> table.await(Integer.parseInt(words[2]), Integer.parseInt(words[3]));
-            case "touch" -> table.touch();
-            case "read" -> table.read(words[2], Integer.parseInt(words[3]));
-            default -> throw new IllegalArgumentException("Unknown table command " + words[1] + ".");
-        };
+        product.awaitMembers(count);
+        return count;
     }
 
     private static long usedHeapBytes()
@@ -214,6 +212,11 @@ public final class NodeProcess implements DeliveryHandler
                 {
                     case PUT -> product.put(key, message);
                     case REQUEST, REQUEST_1M -> record(ByteBuffer.wrap(product.request(message).get()).getLong());
+                    case RECEIPT ->
+                    {
+                        product.publishWithReceipt(new byte[message.length]).get();
+                        record(ByteBuffer.wrap(message).getLong());
+                    }
                     default -> product.publish(message);
                 }
             }

@@ -2,6 +2,7 @@ package io.hearsay.perf.defaults;
 
 import io.hearsay.perf.baselines.Baselines;
 import io.hearsay.perf.baselines.MemoryDirectory;
+import io.hearsay.perf.baselines.NodeSpec;
 import io.hearsay.perf.rig.ChildJvm;
 import io.hearsay.perf.rig.Row;
 import org.agrona.CloseHelper;
@@ -25,7 +26,6 @@ final class ProcessCluster implements AutoCloseable
     static final int NODES = 3;
     static final List<String> COUNTS = List.of("context switches", "system calls", "datagrams", "allocated bytes");
 
-    private static final int FLOOD_SLICE_MS = 300;
     private static final int WARM_UP_RATE = 8_000;
     private static final int COUNTED_OPERATIONS = 200;
 
@@ -43,7 +43,7 @@ final class ProcessCluster implements AutoCloseable
     private final List<String> ports;
     private final boolean hasReceivers;
     private final boolean isReliable;
-    private final long firstStartNs;
+    private final List<Long> startsNs = new ArrayList<>();
     private int markerCount;
 
     /** The result of a flood. The rate and the delivered count are those of the slower receiver. */
@@ -85,16 +85,13 @@ final class ProcessCluster implements AutoCloseable
         try
         {
             ports = freePorts();
-            final long startNs = System.nanoTime();
-            addNode();
-            firstStartNs = System.nanoTime() - startNs;
             while (nodes.size() < nodeCount)
             {
                 addNode();
             }
             for (final ChildJvm node : nodes)
             {
-                await(node, "members", nodeCount);
+                node.call("members " + nodeCount);
             }
             isReliable = Boolean.parseBoolean(nodes.get(0).call("reliable"));
         }
@@ -108,12 +105,14 @@ final class ProcessCluster implements AutoCloseable
     /** Starts another node, preceded by its engine if that has its own process. */
     void addNode() throws IOException
     {
+        final long startNs = System.nanoTime();
         final Optional<String> engine = Baselines.engineOf(system);
         if (engine.isPresent())
         {
             engines.add(launch(engine.get(), false));
         }
         nodes.add(launch(system, hasReceivers && !nodes.isEmpty()));
+        startsNs.add(System.nanoTime() - startNs);
     }
 
     private ChildJvm launch(final String product, final boolean isReceiver) throws IOException
@@ -127,6 +126,11 @@ final class ProcessCluster implements AutoCloseable
     int nodeCount()
     {
         return nodes.size();
+    }
+
+    String engineDirectory(final int node)
+    {
+        return NodeSpec.engineDirectory(directory.path(), node).toString();
     }
 
     /** Sends a command to a {@link NodeProcess}, and returns the response. */
@@ -153,10 +157,10 @@ final class ProcessCluster implements AutoCloseable
         return ++markerCount;
     }
 
-    /** Returns the time from launching the first process until its node had started. */
-    double startMs()
+    /** Returns the time from launching a process until its node had started. */
+    double startMs(final int node)
     {
-        return firstStartNs / 1e6;
+        return startsNs.get(node) / 1e6;
     }
 
     /** Returns the resources that all processes have used, including a broker that one of them has started. */
@@ -202,7 +206,7 @@ final class ProcessCluster implements AutoCloseable
     {
         if (workload.isFlood())
         {
-            flood(workload, FLOOD_SLICE_MS);
+            flood(workload, workload.floodMs());
         }
         else if (workload.rate() < WARM_UP_RATE)
         {
@@ -223,9 +227,9 @@ final class ProcessCluster implements AutoCloseable
         long count = workload.sliceCount();
         if (workload.isFlood())
         {
-            final Flood flood = flood(workload, FLOOD_SLICE_MS);
+            final Flood flood = flood(workload, workload.floodMs());
             count = flood.deliveredCount;
-            if (workload == Workload.FLOOD_64K || workload == Workload.FLOOD_1M)
+            if (workload.isLarge())
             {
                 figures.put(Figure.TIME, 1e3 / flood.thousandsPerSecond);
             }

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
@@ -52,6 +51,19 @@ final class TableOperations<K, V>
         this.values = values;
     }
 
+    Object serve(final String[] words)
+    {
+        return switch (words[1])
+        {
+            case "prepare" -> prepare(Integer.parseInt(words[2]), Integer.parseInt(words[3]), KeyPattern.of(words[4]));
+            case "write" -> write(words[2], Integer.parseInt(words[3]));
+            case "await" -> await(Integer.parseInt(words[2]), Integer.parseInt(words[3]));
+            case "touch" -> touch();
+            case "read" -> read(words[2]);
+            default -> throw new IllegalArgumentException("Unknown table command " + words[1] + ".");
+        };
+    }
+
     /** Opens the product's table, and waits until it has been copied from the other nodes. */
     static TableOperations<?, ?> open(final Product product, final String codec) throws Exception
     {
@@ -70,9 +82,8 @@ final class TableOperations<K, V>
      * Creates the entries without writing them. Reads use equal keys that are other objects, in a random order, so that
      * no product profits from comparing references or from the order in which it has stored the entries.
      */
-    int prepare(final int count, final int valueLength, final String patternName)
+    private int prepare(final int count, final int valueLength, final KeyPattern pattern)
     {
-        final KeyPattern pattern = KeyPattern.valueOf(patternName.toUpperCase(Locale.ROOT));
         final int groupCount = Math.max(1, count / GROUP_SIZE);
         final List<Integer> order = new ArrayList<>(IntStream.range(0, count).boxed().toList());
         for (final int i : order)
@@ -87,7 +98,7 @@ final class TableOperations<K, V>
     }
 
     /** Writes every entry, followed by a marker that replaces the previous one. Returns the time of the start. */
-    long write(final String operation, final int marker)
+    private long write(final String operation, final int marker)
     {
         final long startNs = System.nanoTime();
         switch (operation)
@@ -104,7 +115,7 @@ final class TableOperations<K, V>
     }
 
     /** Returns the time at which the replica had a marker and a number of other entries. */
-    long await(final int marker, final int count)
+    private long await(final int marker, final int count)
     {
         final K key = marker(marker);
         StartupWait.await(() -> table.containsKey(key), "the last write has arrived", 1);
@@ -120,16 +131,16 @@ final class TableOperations<K, V>
     }
 
     /** Reads every key once, as it was written, so that a product with a cache fills it with those keys. */
-    int touch()
+    private int touch()
     {
         entries.keySet().forEach(table::get);
         return entries.size();
     }
 
-    /** Repeats a read for a time, and returns the nanoseconds per call, or per entry of an iteration. */
-    double read(final String operation, final int durationMs)
+    /** Repeats a read for a slice, and returns the nanoseconds per call, or per entry of an iteration. */
+    private double read(final String operation)
     {
-        return Timing.nanosPerOperation(durationMs, switch (operation)
+        return Timing.nanosPerOperation(Contest.SLICE_MS, switch (operation)
         {
             case "get" -> this::get;
             case "contains" -> this::containsKey;

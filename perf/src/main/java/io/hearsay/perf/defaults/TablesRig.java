@@ -16,24 +16,24 @@ import java.util.stream.Stream;
  * the <code>peer</code> (jgroups), as a {@link Contest}. <code>perf/README.md</code> describes the rows.
  * <p>
  * Each combination of the <code>sizes</code>, the <code>codecs</code> (bytes) and the {@link KeyPattern}s in
- * <code>keys</code> (short) has its own processes. A size is a number of entries with values of 100 bytes, or has the
- * form <code>100000x1000</code>. The default sizes depend on the row.
+ * <code>keys</code> (short) has its own processes. The default {@link Size}s depend on the row.
  */
 @NullMarked
 public final class TablesRig implements Rig
 {
+    static final String[] FLAGS = {"-Xmx1g", "-Dhearsay.tableLength=512m"};
+
     private static final List<String> READS =
         List.of("get", "contains", "size", "is-empty", "iterate", "prefix", "watch");
     private static final List<String> WRITES = List.of("put", "overwrite", "remove", "expiry");
     private static final List<String> COLD = List.of("put-all", "memory", "copy");
-    private static final String[] FLAGS = {"-Xmx1g", "-Dhearsay.tableLength=512m"};
     private static final int MAX_WRITE_REHEARSALS = 5;
 
-    private record Data(int count, int valueLength, String codec, String keys)
+    record Data(Size size, String codec, String keys)
     {
         String name(final String row)
         {
-            return row + ", " + count + " × " + valueLength + " " + codec + ", " + keys + " keys";
+            return row + ", " + size + ", " + codec + ", " + keys + " keys";
         }
 
         /** Opens the table on all nodes, and creates the entries on the first. */
@@ -41,9 +41,9 @@ public final class TablesRig implements Rig
         {
             for (int i = 0; i < cluster.nodeCount(); i++)
             {
-                cluster.call(i, "table open " + codec);
+                cluster.call(i, "open-table " + codec);
             }
-            cluster.call(0, "table prepare " + count + " " + valueLength + " " + keys);
+            cluster.call(0, "table prepare " + size.count() + " " + size.length() + " " + keys);
         }
     }
 
@@ -64,7 +64,7 @@ public final class TablesRig implements Rig
             }
             for (final Data data : data(options, contest.selected(COLD), "300000,100000x1000"))
             {
-                contest.inRounds(contest.contenders(peer, FLAGS), contender -> measureCold(contest, contender, data));
+                contest.inRounds(contenders(contest, peer), contender -> measureCold(contest, contender, data));
             }
         }
     }
@@ -72,33 +72,37 @@ public final class TablesRig implements Rig
     private static List<Data> data(final RigOptions options, final List<String> rows, final String defaultSizes)
     {
         final List<Data> data = new ArrayList<>();
-        for (final String size : rows.isEmpty() ? List.<String>of() : options.texts("sizes", defaultSizes))
+        for (final Size size : rows.isEmpty() ? List.<Size>of() : Size.of(options, defaultSizes))
         {
-            final String[] factors = (size + "x100").split("x");
             for (final String codec : options.texts("codecs", "bytes"))
             {
                 for (final String keys : options.texts("keys", "short"))
                 {
-                    data.add(new Data(Integer.parseInt(factors[0]), Integer.parseInt(factors[1]), codec, keys));
+                    data.add(new Data(size, codec, keys));
                 }
             }
         }
         return data;
     }
 
+    private static List<Contender> contenders(final Contest contest, final String peer) throws IOException
+    {
+        return contest.contenders(peer).stream().map(contender -> contender.with(FLAGS)).toList();
+    }
+
     private static void measureReads(final Contest contest, final Data data) throws IOException
     {
-        try (Contest.Clusters clusters = contest.start(contest.contenders("map", FLAGS), 1))
+        try (Contest.Clusters clusters = contest.start(contenders(contest, "map"), 1))
         {
             clusters.forEach(cluster ->
             {
                 data.prepare(cluster);
-                write(cluster, "put-all", data.count);
+                write(cluster, "put-all", data.size.count());
                 cluster.call(0, "table touch");
             });
             for (final String row : contest.selected(READS))
             {
-                contest.measure(clusters, data.name(row), Figure.NANOS, "table read " + row + " " + Contest.SLICE_MS);
+                contest.measure(clusters, data.name(row), Figure.NANOS, "table read " + row);
             }
         }
     }
@@ -108,21 +112,21 @@ public final class TablesRig implements Rig
         // Every turn starts and ends with an empty table.
         final List<String> writes = WRITES.stream()
             .filter(row -> row.equals("put") || row.equals("remove") || contest.isSelected(row)).toList();
-        try (Contest.Clusters clusters = contest.start(contest.contenders(peer, FLAGS), 2))
+        try (Contest.Clusters clusters = contest.start(contenders(contest, peer), 2))
         {
             clusters.forEach(data::prepare);
             clusters.forEach(cluster -> Contest.rehearse(cluster, MAX_WRITE_REHEARSALS, _ ->
             {
                 for (final String row : writes)
                 {
-                    write(cluster, row, data.count);
+                    write(cluster, row, data.size.count());
                 }
             }));
-            contest.inSlices(clusters, turn ->
+            contest.inSlices(clusters.byLabel().entrySet(), turn ->
             {
                 for (final String row : writes)
                 {
-                    final double nanos = write(turn.getValue(), row, data.count);
+                    final double nanos = write(turn.getValue(), row, data.size.count());
                     if (contest.isSelected(row))
                     {
                         contest.add(data.name(row), Figure.NANOS, turn.getKey(), nanos);
@@ -136,34 +140,34 @@ public final class TablesRig implements Rig
         throws IOException
     {
         final String label = contender.label();
-        if (contest.isSelected("put-all") || contest.isSelected("memory"))
+        if (contest.isSelected("put-all"))
         {
             try (ProcessCluster cluster = contender.start(2))
             {
                 data.prepare(cluster);
-                final double before = cluster.memoryBytes(1);
-                contest.add(data.name("put-all"), Figure.NANOS, label, write(cluster, "put-all", data.count));
-                final double growth = cluster.memoryBytes(1) - before;
-                contest.add(data.name("memory"), Figure.BYTES, label, growth / data.count);
+                contest.add(data.name("put-all"), Figure.NANOS, label, write(cluster, "put-all", data.size.count()));
             }
         }
-        if (contest.isSelected("copy"))
+        if (contest.isSelected("copy") || contest.isSelected("memory"))
         {
             try (ProcessCluster cluster = contender.start(1))
             {
+                final double emptyBytes = cluster.memoryBytes(0);
                 data.prepare(cluster);
-                write(cluster, "put-all", data.count);
+                write(cluster, "put-all", data.size.count());
                 final long startNs = System.nanoTime();
                 cluster.addNode();
-                cluster.call(1, "table open " + data.codec);
-                final long endNs = Long.parseLong(cluster.call(1, "table await 1 " + data.count));
+                cluster.call(1, "open-table " + data.codec);
+                final long endNs = Long.parseLong(cluster.call(1, "table await 1 " + data.size.count()));
                 contest.add(data.name("copy"), Figure.MILLIS, label, (endNs - startNs) / 1e6);
+                final double tableBytes = cluster.memoryBytes(1) - emptyBytes;
+                contest.add(data.name("memory"), Figure.BYTES, label, tableBytes / data.size.count());
             }
         }
     }
 
     /** Returns the nanoseconds per entry until the last node has applied all writes, without the time to live. */
-    private static double write(final ProcessCluster cluster, final String operation, final int count)
+    static double write(final ProcessCluster cluster, final String operation, final int count)
         throws IOException
     {
         final boolean isExpiry = operation.equals("expiry");

@@ -13,13 +13,18 @@ enum Workload
     JSON("json", 0),
     FLOOD_1K("1k", 1_000),
     THREADS("threads", 64),
+    VIRTUAL_THREADS("virtual-threads", 64),
     TOPICS("topics", 64),
     OPEN_REQUESTS("open-requests", 64),
+    OPEN_RECEIPTS("open-receipts", 64),
+    UNSUBSCRIBED("unsubscribed", 1_000),
     FLOOD_64K("64k", 64_000),
     FLOOD_1M("1m", 1_000_000),
+    FLOOD_16M("16m", 16_000_000),
 
-    /** The rate is higher than any product reaches, so each request follows the previous response. */
+    /** The rate is higher than any product reaches, so each operation follows the end of the previous one. */
     REQUEST_1M("request-1m", 1_000_000, 10_000, 40),
+    RECEIPT("receipt", 64, 1_000_000, 1_000),
     REQUEST("request", 64, 100, 40),
     PUT("put", 64, 100, 40),
     ECHO("echo", 64, 10_000, 2_500),
@@ -60,6 +65,18 @@ enum Workload
         return rate == 0;
     }
 
+    /** Returns true if the result of a flood is the time per message instead of a rate. */
+    boolean isLarge()
+    {
+        return length >= FLOOD_64K.length;
+    }
+
+    /** Returns the duration of a flood's slice, which must deliver some dozen messages. */
+    int floodMs()
+    {
+        return this == FLOOD_16M ? 1_500 : 300;
+    }
+
     /** Returns the operations per second of a workload that is not a flood. */
     int rate()
     {
@@ -75,7 +92,11 @@ enum Workload
     /** Returns true if an operation ends at the node that started it. */
     boolean isRoundTrip()
     {
-        return this == OPEN_REQUESTS || this == REQUEST_1M || this == REQUEST || this == ECHO;
+        return switch (this)
+        {
+            case OPEN_REQUESTS, OPEN_RECEIPTS, UNSUBSCRIBED, REQUEST_1M, RECEIPT, REQUEST, ECHO -> true;
+            default -> false;
+        };
     }
 
     @Override

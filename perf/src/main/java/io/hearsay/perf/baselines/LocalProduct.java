@@ -5,9 +5,9 @@ import org.jspecify.annotations.NullMarked;
 
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A lone {@link ConcurrentHashMap}, in which JGroups' <code>ReplicatedHashMap</code> also keeps its entries. */
+/** The collections of a lone process: a {@link ConcurrentHashMap} as its table, and Caffeine as its cache. */
 @NullMarked
-final class MapProduct implements Product
+final class LocalProduct implements Product
 {
     @Override
     public int memberCount()
@@ -19,6 +19,12 @@ final class MapProduct implements Product
     public <V> ProductTable<?, V> openTable(final Codec<V> codec)
     {
         return new MapTable<>(new ConcurrentHashMap<String, V>());
+    }
+
+    @Override
+    public SpringCaches openCaches(final String spec)
+    {
+        return SpringCaches.ofCaffeine(spec);
     }
 
     @Override
