@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
+import io.hearsay.internal.cli.json.JsonLines;
 import io.hearsay.internal.journal.JournalInspector;
 import io.hearsay.internal.journal.JournalReader;
 import io.hearsay.internal.journal.ResumingReader;

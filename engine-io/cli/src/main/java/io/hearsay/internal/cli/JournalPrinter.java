@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.engine.TopicName;
+import io.hearsay.internal.cli.json.JsonLines;
 import io.hearsay.internal.core.rings.MessageAssembler;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.JournalHandler;

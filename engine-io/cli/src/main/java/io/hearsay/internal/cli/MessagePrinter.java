@@ -15,6 +15,7 @@ import io.hearsay.engine.GapHandler;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.TopicName;
+import io.hearsay.internal.cli.json.JsonLines;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.status.Amounts;
 import org.agrona.DirectBuffer;
