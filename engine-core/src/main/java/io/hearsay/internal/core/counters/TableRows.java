@@ -20,6 +20,8 @@ import org.jspecify.annotations.NullMarked;
  *  +---------------------------------------------------------------+
  *  |                         key count (8)                         |
  *  +---------------------------------------------------------------+
+ *  |          number of those keys that have an expiry (8)         |
+ *  +---------------------------------------------------------------+
  *  |                    length of the values (8)                   |
  *  +---------------------------------------------------------------+
  *  |                        write count (8)                        |
@@ -35,9 +37,13 @@ public final class TableRows
     public static final int MAX_TABLES = 256;
     public static final int OTHERS = 0;
 
+    /** Result of {@link #exactKeyCount}: the slot does not determine the size of the table. */
+    public static final int UNKNOWN = -1;
+
     private static final int LOCK_OFFSET = 0;
     private static final int KEY_COUNT_OFFSET = LOCK_OFFSET + Long.BYTES;
-    private static final int VALUE_LENGTH_OFFSET = KEY_COUNT_OFFSET + Long.BYTES;
+    private static final int EXPIRING_COUNT_OFFSET = KEY_COUNT_OFFSET + Long.BYTES;
+    private static final int VALUE_LENGTH_OFFSET = EXPIRING_COUNT_OFFSET + Long.BYTES;
     private static final int WRITE_COUNT_OFFSET = VALUE_LENGTH_OFFSET + Long.BYTES;
     private static final int NAME_LENGTH_OFFSET = WRITE_COUNT_OFFSET + Long.BYTES;
     private static final int NAME_OFFSET = NAME_LENGTH_OFFSET + Byte.BYTES;
@@ -106,12 +112,60 @@ public final class TableRows
         buffer.putLongRelease(start + LOCK_OFFSET, lock + 1);
     }
 
-    public void add(final int slot, final int keyCount, final int length, final int writeCount)
+    /** Adds to the fields of a slot. A reader that sees the key of an expiring value also sees its expiry. */
+    public void add(final int slot, final int keyCount, final int expiringCount, final int length, final int writeCount)
     {
         final int start = slotOffset(slot);
+        addTo(start + EXPIRING_COUNT_OFFSET, Math.max(0, expiringCount));
         addTo(start + KEY_COUNT_OFFSET, keyCount);
+        addTo(start + EXPIRING_COUNT_OFFSET, Math.min(0, expiringCount));
         addTo(start + VALUE_LENGTH_OFFSET, length);
         addTo(start + WRITE_COUNT_OFFSET, writeCount);
+    }
+
+    /** Returns the slot of a table, or {@link #OTHERS}. The slot can pass to another table at any time. */
+    public int find(final byte[] name)
+    {
+        for (int slot = OTHERS + 1; slot < slotCount; slot++)
+        {
+            if (hasName(slotOffset(slot), name))
+            {
+                return slot;
+            }
+        }
+        return OTHERS;
+    }
+
+    /**
+     * Returns the number of keys in a table. The result is {@link #UNKNOWN} unless the slot belongs to that table, and
+     * if a value may have expired without the engine having noticed.
+     */
+    public int exactKeyCount(final int slot, final byte[] name)
+    {
+        if (slot == OTHERS || slot >= slotCount)
+        {
+            return UNKNOWN;
+        }
+
+        final int start = slotOffset(slot);
+        final long lock = buffer.getLongVolatile(start + LOCK_OFFSET);
+        final boolean wasExpiring = buffer.getLongVolatile(start + EXPIRING_COUNT_OFFSET) != 0;
+        final long count = buffer.getLongVolatile(start + KEY_COUNT_OFFSET);
+        final boolean isExact = !wasExpiring && buffer.getLongVolatile(start + EXPIRING_COUNT_OFFSET) == 0 &&
+            hasName(start, name);
+        VarHandle.acquireFence();
+        final boolean isConsistent = (lock & 1) == 0 && lock == buffer.getLongVolatile(start + LOCK_OFFSET);
+        return isExact && isConsistent && count >= 0 && count <= Integer.MAX_VALUE ? (int)count : UNKNOWN;
+    }
+
+    private boolean hasName(final int start, final byte[] name)
+    {
+        boolean isEqual = Byte.toUnsignedInt(buffer.getByte(start + NAME_LENGTH_OFFSET)) == name.length;
+        for (int i = 0; isEqual && i < name.length; i++)
+        {
+            isEqual = buffer.getByte(start + NAME_OFFSET + i) == name[i];
+        }
+        return isEqual;
     }
 
     /** Copies the slots that have values or writes. Omits a slot that is being given to another table. */

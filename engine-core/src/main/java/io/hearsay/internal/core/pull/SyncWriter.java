@@ -24,6 +24,7 @@ import org.agrona.MutableDirectBuffer;
 public final class SyncWriter
 {
     private static final int RECORDS_OFFSET = PacketFlyweight.BODY_OFFSET + StatusFlyweight.DIGEST_COUNT_LENGTH;
+    private static final int MIN_ANNOUNCED_LENGTH = 1024 * 1024;
 
     private final CycleClock clock;
     private final LocalNode localNode;
@@ -98,6 +99,18 @@ public final class SyncWriter
         memberDigestWriter.accept(buffer, at + RangeFlyweight.LENGTH);
         at += 2 * RangeFlyweight.LENGTH;
         digestCount += 2;
+    }
+
+    /** Adds the length of large tables, from which a new node sizes its store. It must be added before any stream. */
+    public void addTableLength()
+    {
+        if (table.usedLength() >= MIN_ANNOUNCED_LENGTH)
+        {
+            RangeFlyweight.put(
+                buffer, at, table.usedLength(), RangeFlyweight.TABLE_LENGTH, RangeFlyweight.TABLE_LENGTH);
+            at += RangeFlyweight.LENGTH;
+            digestCount++;
+        }
     }
 
     /**

@@ -72,6 +72,10 @@ public final class SyncReceiver
             {
                 tableSync.onDigest(peer, RangeFlyweight.origin(buffer, at));
             }
+            else if (RangeFlyweight.first(buffer, at) == RangeFlyweight.TABLE_LENGTH)
+            {
+                tableSync.onTableLength(peer, RangeFlyweight.origin(buffer, at));
+            }
             else if (RangeFlyweight.isMembers(buffer, at))
             {
                 memberSync.onDigest(buffer, at);

@@ -62,6 +62,7 @@ public final class SyncReplier
         if (includesTableDigest)
         {
             writer.addDigests();
+            writer.addTableLength();
         }
         for (int i = 0; i < replyOrigins.size() && writer.hasCapacity(); i++)
         {

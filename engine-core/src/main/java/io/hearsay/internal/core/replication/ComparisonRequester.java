@@ -9,17 +9,18 @@ import io.hearsay.internal.core.table.TableMaintenance;
 import io.hearsay.internal.core.wire.TableSyncFlyweight;
 import org.agrona.DirectBuffer;
 
-/** Requests the summaries for a {@link ReplicaComparison}. A comparison that fails counts as a divergence. */
+/** Requests the summaries for a {@link ReplicaComparison}. A slow or busy peer is no sign of a divergence. */
 final class ComparisonRequester
 {
     /** The time in which a write in flight arrives, and in which both replicas expire a value. */
     private static final long ROUND_PAUSE_NS = 2 * TableMaintenance.TICK_US * 1_000;
-    private static final long MIN_TIMEOUT_NS = 6 * ROUND_PAUSE_NS;
-    private static final long MAX_TIMEOUT_NS = 2_000 * CycleClock.MS_NS;
+
+    /** The longest comparison, which outlasts any backlog that a publisher still delivers. */
+    private static final long TIMEOUT_NS = 20_000 * CycleClock.MS_NS;
 
     private enum State
     {
-        IDLE, PAUSING, RECEIVING, FAILED
+        IDLE, PAUSING, RECEIVING, REFUSED, MALFORMED
     }
 
     private final CycleClock clock;
@@ -30,6 +31,7 @@ final class ComparisonRequester
     private long peerId;
     private long nextRoundNs;
     private long deadlineNs;
+    private long responseDeadlineNs;
 
     /** The channel is that of the {@link SyncRequester}, because rounds and sessions share their numbers. */
     ComparisonRequester(
@@ -51,7 +53,7 @@ final class ComparisonRequester
         comparison.begin();
         peerId = peer.id();
         nextRoundNs = clock.nowNs();
-        deadlineNs = clock.nowNs() + Math.min(MAX_TIMEOUT_NS, MIN_TIMEOUT_NS + 6 * peer.rttNs());
+        deadlineNs = clock.nowNs() + TIMEOUT_NS;
         state = State.PAUSING;
     }
 
@@ -62,14 +64,22 @@ final class ComparisonRequester
 
     void onResponse(final long sourceId, final DirectBuffer buffer, final int offset, final int length)
     {
-        if (state == State.RECEIVING && sourceId == peerId &&
-            TableSyncFlyweight.session(buffer, offset) == channel.session())
+        if (state != State.RECEIVING || sourceId != peerId)
         {
-            final boolean isAdded = TableSyncFlyweight.type(buffer, offset) == TableSyncFlyweight.SUMMARY &&
-                comparison.remote().addPart(buffer, offset, length);
-            if (!isAdded)
+            return;
+        }
+
+        responseDeadlineNs = clock.nowNs() + SyncRequester.TIMEOUT_NS;
+        if (TableSyncFlyweight.session(buffer, offset) == channel.session())
+        {
+            final byte type = TableSyncFlyweight.type(buffer, offset);
+            if (type == TableSyncFlyweight.REFUSED)
             {
-                state = State.FAILED;
+                state = State.REFUSED;
+            }
+            else if (type != TableSyncFlyweight.SUMMARY || !comparison.remote().addPart(buffer, offset, length))
+            {
+                state = State.MALFORMED;
             }
         }
     }
@@ -87,15 +97,24 @@ final class ComparisonRequester
             nextRoundNs = clock.nowNs() + ROUND_PAUSE_NS;
             state = State.PAUSING;
         }
-        if (state == State.FAILED || timer.await(deadlineNs))
+        if (state == State.MALFORMED)
         {
             return Verdict.DIVERGED;
+        }
+        if (state == State.REFUSED || state == State.RECEIVING && timer.await(responseDeadlineNs))
+        {
+            return Verdict.ABANDONED;
+        }
+        if (timer.await(deadlineNs))
+        {
+            return comparison.awaitsFirstBaseline() ? Verdict.DIVERGED : Verdict.ABANDONED;
         }
 
         if (state == State.PAUSING && timer.await(nextRoundNs))
         {
             channel.open(peerId, channel.session() + 1);
             channel.addCompare(comparison.bits());
+            responseDeadlineNs = clock.nowNs() + SyncRequester.TIMEOUT_NS;
             state = State.RECEIVING;
         }
         if (!channel.isEmpty() && !channel.outbox().isBroken())

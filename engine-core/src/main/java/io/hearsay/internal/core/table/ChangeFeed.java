@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * The engine does not wait for this reader. If it reuses records that have not been read, or if searching is less work
  * than reading the backlog, the feed skips to the end of the log. The watchers then search their keys for differences,
- * as they do after an engine restart. Not thread-safe.
+ * as they do after an engine restart.
+ * <p>
+ * The feed also keeps the client's {@link KeyIndexes} up to date, from which queries and searches take the keys with a
+ * prefix. Not thread-safe.
  */
 @NullMarked
 public final class ChangeFeed
@@ -35,6 +38,7 @@ public final class ChangeFeed
 
     /** The length of log that takes about as long to read as one key takes to search. */
     private static final int LOG_LENGTH_PER_KEY = 512;
+    private static final int KEYS_PER_LOOKUP = 32;
 
     private final NanoClock clock;
     private final long seed;
@@ -42,7 +46,13 @@ public final class ChangeFeed
     private final Object2ObjectHashMap<WatchedKey, WatchedTable> tables = new Object2ObjectHashMap<>();
     private final ArrayDeque<TableWatcher> reviews = new ArrayDeque<>();
     private final ArrayDeque<WatchedTable> scans = new ArrayDeque<>();
-    private final byte[] keyBytes = new byte[MAX_KEY_END];
+
+    /** The watchers whose search is reading sorted keys. */
+    private final ArrayDeque<TableWatcher> lookups = new ArrayDeque<>();
+    private final KeyIndexes indexes;
+
+    /** The latest record's entry, up to its expiry field. */
+    private final byte[] keyBytes = new byte[MAX_KEY_END + Long.BYTES];
     private final UnsafeBuffer keyBuffer = new UnsafeBuffer(keyBytes);
     private final WatchedKey probe = new WatchedKey();
     private @Nullable WatchedReplica replica;
@@ -59,9 +69,11 @@ public final class ChangeFeed
      *
      * @param clock a monotonic clock that continues across engine restarts.
      * @param seed a random number for hashing keys. It has no influence on the order of events.
+     * @param maxIndexLength the heap that the sorted keys of all tables may use, in bytes.
      */
-    public ChangeFeed(final NanoClock clock, final long seed)
+    public ChangeFeed(final NanoClock clock, final long seed, final long maxIndexLength)
     {
+        indexes = new KeyIndexes(clock, seed, maxIndexLength);
         this.clock = clock;
         this.seed = seed;
     }
@@ -130,15 +142,22 @@ public final class ChangeFeed
             {
                 tables.remove(table);
             }
-            if (watchers.isEmpty())
-            {
-                position = NO_POSITION;
-            }
+            stopIfUnused();
         }
     }
 
+    private void stopIfUnused()
+    {
+        if (watchers.isEmpty() && indexes.isEmpty())
+        {
+            position = NO_POSITION;
+        }
+    }
+
+    /** Removes all watchers, and releases the sorted keys. */
     public void unwatchAll()
     {
+        indexes.clear();
         while (!watchers.isEmpty())
         {
             unwatch(watchers.get(watchers.size() - 1));
@@ -185,6 +204,7 @@ public final class ChangeFeed
         if (watcher.isSearching())
         {
             reviews.remove(watcher);
+            lookups.remove(watcher);
             table.awaitingScan.remove(watcher);
             table.scanning.remove(watcher);
             if (!table.needsScan())
@@ -212,27 +232,53 @@ public final class ChangeFeed
         final WatchedReplica source = Objects.requireNonNull(replica);
         final boolean wasSynced = isSynced;
         isSynced = source.reader.isComplete() && source.reader.hasAllKeys();
-        final boolean isBehind = position != NO_POSITION && readLog(source, limit);
-        if (position == NO_POSITION)
-        {
-            position = head(source.reader);
-            comparisonPosition = position;
-            searchAll();
-        }
-        else if (isSynced && !wasSynced)
+        final long head = head(source.reader);
+        follow(source, head, limit);
+        if (isSynced && !wasSynced)
         {
             searchAll(); // The end of this search shows when a watcher has all entries, however many writes follow.
         }
 
         review(source, limit);
+        lookUp(source.reader, head, limit);
         scan(source.reader, limit);
-        return isBehind;
+        return position < head;
+    }
+
+    /**
+     * Reads up to <code>limit</code> records of the log, and advances a query by as many keys.
+     *
+     * @throws IllegalStateException if the table memory is corrupt.
+     */
+    public KeyQuery.Status advance(final KeyQuery query, final int limit)
+    {
+        final WatchedReplica source = Objects.requireNonNull(replica);
+        final long head = head(source.reader);
+        stopIfUnused();
+        follow(source, head, limit);
+        return indexes.advance(query, source.reader, head, position, limit);
+    }
+
+    private void follow(final WatchedReplica source, final long head, final int limit)
+    {
+        if (position != NO_POSITION)
+        {
+            readLog(source, head, limit);
+        }
+        if (position == NO_POSITION)
+        {
+            position = head(source.reader);
+            comparisonPosition = position;
+            indexes.clear();
+            searchAll();
+        }
     }
 
     /** Returns true if {@link #read} has work even without a new write. */
     public boolean isSearching()
     {
-        return !reviews.isEmpty() || !scans.isEmpty() || position == NO_POSITION && !watchers.isEmpty();
+        return !reviews.isEmpty() || !lookups.isEmpty() || !scans.isEmpty() ||
+            position == NO_POSITION && !watchers.isEmpty();
     }
 
     /**
@@ -247,9 +293,8 @@ public final class ChangeFeed
         return watcher.next(source, isSynced, event);
     }
 
-    private boolean readLog(final WatchedReplica source, final int limit)
+    private void readLog(final WatchedReplica source, final long head, final int limit)
     {
-        final long head = head(source.reader);
         if (head - position > MIN_SKIPPED_LENGTH && head >= comparisonPosition)
         {
             comparisonPosition = head + MIN_SKIPPED_LENGTH;
@@ -263,13 +308,12 @@ public final class ChangeFeed
         {
             readRecord(source);
         }
-        return position != NO_POSITION && position < head;
     }
 
-    /** Estimates the number of keys that a search for all watchers would visit. */
+    /** Estimates the number of keys that a search for all watchers and indexes would visit. */
     private long searchLength()
     {
-        long length = 0;
+        long length = indexes.keyCount();
         for (int i = 0; i < watchers.size(); i++)
         {
             final TableWatcher watcher = watchers.get(i);
@@ -293,7 +337,7 @@ public final class ChangeFeed
         final boolean isValid = length > 0 && keyEnd <= Math.min(length, MAX_KEY_END);
         if (isValid)
         {
-            memory.getBytes(entry, keyBytes, 0, keyEnd);
+            memory.getBytes(entry, keyBytes, 0, Math.min(length, keyEnd + Long.BYTES));
         }
 
         VarHandle.loadLoadFence();
@@ -323,6 +367,10 @@ public final class ChangeFeed
     {
         final int nameLength = EntryFlyweight.nameLength(keyBuffer, 0);
         final WatchedTable table = tables.get(probe.wrap(keyBytes, EntryFlyweight.HEADER_LENGTH, nameLength, seed));
+        if (!indexes.isEmpty())
+        {
+            indexes.onChange(probe, keyBuffer, TableWatcher.removalFlags(keyBuffer, isHidden) == 0);
+        }
         if (table != null)
         {
             table.onChange(
@@ -361,13 +409,63 @@ public final class ChangeFeed
 
     private void onReviewed(final TableWatcher watcher)
     {
-        final WatchedTable table = Objects.requireNonNull(watcher.table);
         if (watcher.hasChosenKeys)
         {
             finishSearch(watcher);
             return;
         }
 
+        final Selector prefix = watcher.selectors.get(0);
+        if (prefix.length() == 0)
+        {
+            requestScan(watcher);
+            return;
+        }
+
+        if (watcher.query == null)
+        {
+            watcher.query = new PrefixQuery(watcher.name, (bytes, offset, length, attachment) ->
+            {
+                watcher.onScanned(probe.wrap(bytes, offset, length, seed));
+                return attachment;
+            });
+        }
+        watcher.query.begin(prefix.bytes(), prefix.offset(), prefix.length());
+        watcher.onScanStart();
+        lookups.add(watcher);
+    }
+
+    private void lookUp(final TableReader reader, final long head, final int limit)
+    {
+        for (int i = 0; i < limit && !lookups.isEmpty(); i++)
+        {
+            final TableWatcher watcher = lookups.remove();
+            final PrefixQuery query = Objects.requireNonNull(watcher.query);
+            final int keyCount = watcher.keyCount();
+            final KeyQuery.Status status = indexes.advance(query, reader, head, position, KEYS_PER_LOOKUP);
+            if (status == KeyQuery.Status.RUNNING)
+            {
+                i += KEYS_PER_LOOKUP;
+                lookups.add(watcher);
+                continue;
+            }
+
+            i += watcher.keyCount() - keyCount;
+            query.reset();
+            if (status == KeyQuery.Status.FINISHED)
+            {
+                finishSearch(watcher);
+            }
+            else
+            {
+                requestScan(watcher);
+            }
+        }
+    }
+
+    private void requestScan(final TableWatcher watcher)
+    {
+        final WatchedTable table = Objects.requireNonNull(watcher.table);
         if (!table.needsScan())
         {
             scans.add(table);

@@ -41,6 +41,12 @@ public final class KeyPrefix
         length = copiedLength;
     }
 
+    /** Starts a query for this prefix. */
+    public PrefixQuery begin(final PrefixQuery query)
+    {
+        return query.begin(entry.byteArray(), EntryFlyweight.HEADER_LENGTH + name.length, length);
+    }
+
     /** Returns true if an entry, which may be malformed, belongs to the table and has a key with the prefix. */
     public boolean matches(final DirectBuffer buffer, final int offset, final int entryLength)
     {

@@ -71,7 +71,12 @@ final class TableCounts
         }
 
         final boolean isExpiry = length == 0 && EntryFlyweight.hasFlag(memory, entry, EntryFlyweight.EXPIRED);
-        rows.add(slot, keyCount(record, length) - keyCount(old, oldLength), growth, isExpiry ? 0 : 1);
+        rows.add(
+            slot,
+            keyCount(record, length) - keyCount(old, oldLength),
+            expiringCount(record, length) - expiringCount(old, oldLength),
+            growth,
+            isExpiry ? 0 : 1);
     }
 
     /** Searches in round-robin order, so that a table that is often empty keeps its slot as long as possible. */
@@ -98,6 +103,11 @@ final class TableCounts
     private int keyCount(final int record, final int valueLength)
     {
         return valueLength > 0 && !TableRecord.isHidden(memory, record) ? 1 : 0;
+    }
+
+    private int expiringCount(final int record, final int valueLength)
+    {
+        return keyCount(record, valueLength) > 0 && EntryFlyweight.hasExpiry(memory, TableRecord.entry(record)) ? 1 : 0;
     }
 
     /** Returns the space that a value occupies, or 0 for a tombstone or no record. */

@@ -16,11 +16,17 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>
  * A <em>cursor</em> enumerates the slots in the order of their bit-reversed numbers. A split therefore never moves a
  * key across a cursor, and a scan visits each key at most once, even if the index grows in the meantime.
+ * <p>
+ * The writer has a private <em>filter</em> for each slot, with one of 16 bits set for each key in the chain. Most new
+ * keys are therefore found to be absent, and are inserted, without reading a record.
  */
 final class TableIndex
 {
     /** The cursor after the last slot. A scan starts at 0. */
     static final long END = 1L << Integer.SIZE;
+
+    /** The link to a key that has no record. */
+    static final int ABSENT = -1;
 
     /** The work of following one chain, which is short but rarely in the processor's cache. */
     private static final int CHAIN_COST = 12 * WorkBudget.RECORD;
@@ -32,6 +38,10 @@ final class TableIndex
     private final UnsafeBuffer memory;
     private final TableLayout layout;
     private final long seed;
+
+    /** The filters of each segment's slots. An element is null until the index uses that segment. */
+    private final char[][] filters;
+    private final int filterShift;
     private int slotCount;
 
     /** Creates an empty index in the given number of segments, overwriting any index that they contain. */
@@ -46,9 +56,12 @@ final class TableIndex
         this.memory = memory;
         this.layout = layout;
         this.seed = seed;
+        filters = new char[layout.maxSegments][];
+        filterShift = Integer.numberOfTrailingZeros(layout.slotsPerSegment);
         invalidateReaders();
         for (int i = 0; i < segmentCount; i++)
         {
+            filters[i] = new char[layout.slotsPerSegment];
             memory.setMemory(layout.segment(i), layout.indexLength, (byte)0);
         }
         slotCount = segmentCount * layout.slotsPerSegment;
@@ -87,67 +100,136 @@ final class TableIndex
         return advance(cursor, slotCount);
     }
 
-    /** Returns the link to the record with an entry's table name and key, or the empty link that ends the chain. */
+    /** Returns the link to the record with an entry's table name and key, or {@link #ABSENT}. */
     int find(final DirectBuffer buffer, final int entry)
     {
         budget.spend(CHAIN_COST);
-        int link = layout.slotOffset(slot(EntryFlyweight.keyHash(buffer, entry, seed), slotCount));
-        int record = memory.getInt(link);
-        while (record != TableRecord.NONE &&
-            !EntryFlyweight.isSameKey(buffer, entry, memory, TableRecord.entry(record)))
+        final int hash = EntryFlyweight.keyHash(buffer, entry, seed);
+        final int slot = slot(hash, slotCount);
+        if ((filter(slot) & filterBit(hash)) == 0)
         {
-            link = record + TableRecord.NEXT_OFFSET;
-            record = memory.getInt(link);
+            return ABSENT;
         }
-        return link;
+
+        int link = layout.slotOffset(slot);
+        for (int record = memory.getInt(link); record != TableRecord.NONE; record = memory.getInt(link))
+        {
+            if (EntryFlyweight.isSameKey(buffer, entry, memory, TableRecord.entry(record)))
+            {
+                return link;
+            }
+            link = record + TableRecord.NEXT_OFFSET;
+        }
+        return ABSENT;
     }
 
-    /** Atomically puts a record in the place of the record to which a link refers, if any. */
+    /** Returns the record to which a link refers, or {@link TableRecord#NONE}. */
+    int record(final int link)
+    {
+        return link == ABSENT ? TableRecord.NONE : memory.getInt(link);
+    }
+
+    /** Atomically puts a record in the place of the record to which a link refers, or at the start of its chain. */
     void replace(final int link, final int record)
     {
-        final int old = memory.getInt(link);
-        memory.putInt(record + TableRecord.NEXT_OFFSET, old == TableRecord.NONE ? old : TableRecord.next(memory, old));
-        memory.putIntRelease(link, record);
+        if (link == ABSENT)
+        {
+            final int hash = hash(record);
+            final int slot = slot(hash, slotCount);
+            filter(slot, filter(slot) | filterBit(hash));
+            memory.putInt(record + TableRecord.NEXT_OFFSET, memory.getInt(layout.slotOffset(slot)));
+            memory.putIntRelease(layout.slotOffset(slot), record);
+        }
+        else
+        {
+            memory.putInt(record + TableRecord.NEXT_OFFSET, TableRecord.next(memory, memory.getInt(link)));
+            memory.putIntRelease(link, record);
+        }
     }
 
     void remove(final int link)
     {
-        memory.putIntRelease(link, TableRecord.next(memory, memory.getInt(link)));
+        final int removed = memory.getInt(link);
+        final int slot = slot(hash(removed), slotCount);
+        memory.putIntRelease(link, TableRecord.next(memory, removed));
+        int filter = 0;
+        for (int record = memory.getInt(layout.slotOffset(slot)); record != TableRecord.NONE;
+            record = TableRecord.next(memory, record))
+        {
+            filter |= filterBit(hash(record));
+        }
+        filter(slot, filter);
     }
 
-    /** Starts using a few more slots, if the given number of segments has unused ones. */
-    void grow(final int segmentCount)
+    /** Starts using a few more slots. Returns false if the given number of segments has no unused ones. */
+    boolean grow(final int segmentCount)
     {
-        for (int i = 0; i < SPLITS_PER_WRITE && slotCount < segmentCount * layout.slotsPerSegment; i++)
+        final int end = Math.min(slotCount + SPLITS_PER_WRITE, segmentCount * layout.slotsPerSegment);
+        final boolean hasUnusedSlots = slotCount < end;
+        while (slotCount < end)
         {
-            budget.spend(CHAIN_COST);
             split();
         }
+        return hasUnusedSlots;
     }
 
     private void split()
     {
         final int half = Integer.highestOneBit(slotCount);
-        int lowLink = layout.slotOffset(slotCount - half);
-        int highLink = layout.slotOffset(slotCount);
+        final int highSlot = slotCount;
+        int lowLink = layout.slotOffset(highSlot - half);
+        int highLink = layout.slotOffset(highSlot);
+        int lowFilter = 0;
+        int highFilter = 0;
         int record = memory.getInt(lowLink);
+        budget.spend(record == TableRecord.NONE ? WorkBudget.RECORD : CHAIN_COST);
         memory.putInt(highLink, record);
         memory.putIntRelease(TableLayout.SLOT_COUNT_OFFSET, ++slotCount);
         for (; record != TableRecord.NONE; record = TableRecord.next(memory, record))
         {
-            if ((EntryFlyweight.keyHash(memory, TableRecord.entry(record), seed) & half) == 0)
+            final int hash = hash(record);
+            if ((hash & half) == 0)
             {
                 relink(lowLink, record);
                 lowLink = record + TableRecord.NEXT_OFFSET;
+                lowFilter |= filterBit(hash);
             }
             else
             {
                 relink(highLink, record);
                 highLink = record + TableRecord.NEXT_OFFSET;
+                highFilter |= filterBit(hash);
             }
         }
         relink(lowLink, TableRecord.NONE);
         relink(highLink, TableRecord.NONE);
+        if (filters[highSlot >> filterShift] == null)
+        {
+            filters[highSlot >> filterShift] = new char[layout.slotsPerSegment];
+        }
+        filter(highSlot - half, lowFilter);
+        filter(highSlot, highFilter);
+    }
+
+    private int hash(final int record)
+    {
+        return EntryFlyweight.keyHash(memory, TableRecord.entry(record), seed);
+    }
+
+    /** Selects a bit with the upper four bits of a hash, which no slot number uses. */
+    private static int filterBit(final int hash)
+    {
+        return 1 << (hash >>> Integer.SIZE - 4);
+    }
+
+    private int filter(final int slot)
+    {
+        return filters[slot >> filterShift][slot & layout.slotsPerSegment - 1];
+    }
+
+    private void filter(final int slot, final int filter)
+    {
+        filters[slot >> filterShift][slot & layout.slotsPerSegment - 1] = (char)filter;
     }
 
     private void relink(final int link, final int record)

@@ -19,7 +19,7 @@ public final class TableIterator
     private final KeyPrefix prefix;
     private final boolean copiesValues;
 
-    /** The entry at the position, or only its key if it was skipped. */
+    /** The entry at the position, or only its key and expiry if it was skipped. */
     private ExpandableArrayBuffer current = new ExpandableArrayBuffer();
     private ExpandableArrayBuffer spare = new ExpandableArrayBuffer();
     private int length;
@@ -51,7 +51,7 @@ public final class TableIterator
         reset();
     }
 
-    /** Creates an iterator whose entries end after the key. It includes values that the engine has yet to expire. */
+    /** Creates an iterator that copies no whole values. It includes values that the engine has yet to expire. */
     static TableIterator ofKeys(final TableReader reader, final KeyPrefix prefix)
     {
         return new TableIterator(reader, prefix, false);
@@ -130,10 +130,11 @@ public final class TableIterator
         final boolean isWanted = nextOrdinal < lowestOrdinal && !TableRecord.isHidden(memory, next) &&
             !EntryFlyweight.isRemoved(memory, entry) && prefix.matches(memory, entry, entryLength);
         final boolean isWhole = isWanted && copiesValues;
-        final int copiedLength = isWhole ? entryLength : Math.min(entryLength, EntryFlyweight.keyEnd(memory, entry));
+        final int copiedLength =
+            isWhole ? entryLength : Math.min(entryLength, EntryFlyweight.keyEnd(memory, entry) + Long.BYTES);
         spare.putBytes(0, memory, entry, copiedLength);
         final boolean isValid =
-            isWhole ? EntryFlyweight.isValid(spare, 0, copiedLength) : EntryFlyweight.keyEnd(spare, 0) == copiedLength;
+            isWhole ? EntryFlyweight.isValid(spare, 0, copiedLength) : EntryFlyweight.keyEnd(spare, 0) <= copiedLength;
         final boolean isDescending = previous == TableRecord.NONE || nextOrdinal < ordinal;
         if (!isValid || !isDescending || !reader.isUnchanged(startEpoch))
         {

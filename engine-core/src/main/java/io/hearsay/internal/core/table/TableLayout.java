@@ -108,7 +108,7 @@ public final class TableLayout
         return tableLength / 2;
     }
 
-    /** Returns the limit for local entries of reserved tables, which is halfway between the other two limits. */
+    /** Returns the limit for local entries of priority tables, which is halfway between the other two limits. */
     int reservedLimit()
     {
         return (clientLimit() + replicaLimit()) / 2;

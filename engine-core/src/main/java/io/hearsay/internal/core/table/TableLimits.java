@@ -13,6 +13,8 @@ public final class TableLimits
     /** The table in which slow listeners advertise the rates of their topics. */
     public static final String RATES_TABLE = RESERVED_PREFIX + "rates";
 
+    private static final String ROLES_PREFIX = RESERVED_PREFIX + "roles";
+
     /** The number of node IDs whose values the tables can contain. */
     public static final int MAX_WRITERS = 32_768;
 
@@ -20,11 +22,12 @@ public final class TableLimits
     {
     }
 
-    /** Returns true if an entry belongs to one of the tables that Hearsay uses itself. */
-    static boolean isReserved(final DirectBuffer buffer, final int entry)
+    /** Returns true if an entry belongs to one of the small tables that must keep working when the store is full. */
+    static boolean hasPriority(final DirectBuffer buffer, final int entry)
     {
-        return EntryFlyweight.nameLength(buffer, entry) >= RESERVED_PREFIX.length() && RESERVED_PREFIX.equals(
-            buffer.getStringWithoutLengthAscii(entry + EntryFlyweight.HEADER_LENGTH, RESERVED_PREFIX.length()));
+        final String name = buffer.getStringWithoutLengthAscii(
+            entry + EntryFlyweight.HEADER_LENGTH, EntryFlyweight.nameLength(buffer, entry));
+        return name.equals(RATES_TABLE) || name.startsWith(ROLES_PREFIX);
     }
 
     /** Throws an {@link IllegalArgumentException} unless an application may use the table name. */

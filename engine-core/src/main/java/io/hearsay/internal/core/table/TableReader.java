@@ -38,8 +38,16 @@ public final class TableReader
     private final NanoClock nanoClock;
     private long lastDeadlineUs;
     private int lastRecord;
+
+    /** The sequence number of each segment in the log, as it was last seen. Is null until it is needed. */
+    private long[] sequences;
     private long lastEpoch;
     private boolean wasHidden;
+
+    private enum Wanted
+    {
+        VALUE, HEADER, ENTRY_LENGTH
+    }
 
     /**
      * Creates a reader.
@@ -73,20 +81,47 @@ public final class TableReader
         return wasHidden;
     }
 
-    /** Returns the epoch in which {@link #lastRecord()} was valid. */
-    public long lastEpoch()
+    /** Returns true if the entry that the latest {@link #copyEntry} has copied is a value that readers see. */
+    public boolean isVisible(final DirectBuffer copy)
     {
-        return lastEpoch;
+        return !wasHidden && !EntryFlyweight.isRemoved(copy, 0) && !isExpired(copy, 0);
+    }
+
+    /**
+     * Returns the sequence number of the segment that contains {@link #lastRecord()}. It is negative if the segment may
+     * have been reused since.
+     */
+    public long lastSequence()
+    {
+        if (sequences == null)
+        {
+            sequences = new long[layout.maxSegments];
+        }
+
+        final int index = layout.segmentIndexAt(lastRecord);
+        final long tail = memory.getLongVolatile(TableLayout.TAIL_OFFSET);
+        if (sequences[index] < tail || layout.segmentIndex(memory, sequences[index]) != index)
+        {
+            final long head = layout.sequence(memory.getLongVolatile(TableLayout.HEAD_OFFSET));
+            for (long sequence = Math.max(tail, head - layout.maxSegments + 1); sequence <= head; sequence++)
+            {
+                sequences[layout.segmentIndex(memory, sequence)] = sequence;
+            }
+        }
+        return isUnchanged(lastEpoch) ? sequences[index] : -1;
     }
 
     /**
      * Returns true if a record still has the visible value of its key. The engine flags a record before it links the
-     * replacement, and changes the epoch before it reuses the memory. Any thread may call this method.
+     * replacement, and advances the tail before it reuses the memory. Any thread may call this method.
+     *
+     * @param sequence the sequence number of the record's segment.
      */
-    public boolean isCurrent(final int record, final long epoch)
+    public boolean isCurrent(final int record, final long sequence)
     {
         final int flags = memory.getIntVolatile(record);
-        return (flags & (TableRecord.REPLACED | TableRecord.RELOCATED | TableRecord.HIDDEN)) == 0 && epoch() == epoch;
+        return (flags & (TableRecord.REPLACED | TableRecord.RELOCATED | TableRecord.HIDDEN)) == 0 &&
+            memory.getLongVolatile(TableLayout.TAIL_OFFSET) <= sequence;
     }
 
     /** Returns the table time at which {@link #lastRecord()} expires, or {@link #NO_DEADLINE}. */
@@ -104,7 +139,12 @@ public final class TableReader
     /** Returns the current table time. */
     public long nowUs()
     {
-        return nanoClock.nanoTime() / 1_000 + memory.getLongVolatile(TableLayout.MONOTONIC_CLOCK_OFFSET);
+        return nanoClock.nanoTime() / 1_000 + clockOffsetUs();
+    }
+
+    long clockOffsetUs()
+    {
+        return memory.getLongVolatile(TableLayout.MONOTONIC_CLOCK_OFFSET);
     }
 
     /** Returns true if a valid entry has expired. */
@@ -121,7 +161,7 @@ public final class TableReader
 
     /**
      * Returns true if the table has capacity for a client's write. Removals and updates that do not enlarge an entry
-     * are always allowed. Any other write must leave the table at most half full. Hearsay's own tables may use a
+     * are always allowed. Any other write must leave the table at most half full. Rates and roles may use a
      * little more, so that application data cannot displace their entries.
      */
     public boolean hasCapacity(final DirectBuffer entry, final int offset, final int length)
@@ -130,12 +170,12 @@ public final class TableReader
         final long refused = memory.getLongVolatile(TableLayout.REFUSED_OFFSET);
         final long limit = refused == 0 ? layout.clientLimit() : Math.min(refused, layout.clientLimit());
         if (required <= limit || EntryFlyweight.isRemoved(entry, offset) ||
-            required <= layout.reservedLimit() && TableLimits.isReserved(entry, offset))
+            required <= layout.reservedLimit() && TableLimits.hasPriority(entry, offset))
         {
             return true;
         }
 
-        final int known = lookup(entry, offset, true);
+        final int known = lookup(entry, offset, Wanted.ENTRY_LENGTH);
         final int growth = storedLength(length) - (known == NO_VALUE ? 0 : storedLength(known));
         return growth <= 0 || usedLength() + growth <= limit;
     }
@@ -155,7 +195,12 @@ public final class TableReader
     /** Returns true if an entry is not too long for this table. Does not check for free space. */
     public boolean isLengthAllowed(final int entryLength)
     {
-        return storedLength(entryLength) <= layout.maxRecordLength;
+        return entryLength <= maxEntryLength();
+    }
+
+    public int maxEntryLength()
+    {
+        return layout.maxRecordLength - TableRecord.ENTRY_OFFSET;
     }
 
     /** Returns true if the node has finished its initial sync. */
@@ -192,12 +237,22 @@ public final class TableReader
      */
     public int get(final DirectBuffer entry, final int offset, final MutableDirectBuffer value, final int valueOffset)
     {
-        final int length = lookup(entry, offset, false);
+        final int length = lookup(entry, offset, Wanted.VALUE);
         if (length > 0)
         {
             value.putBytes(valueOffset, lastEntry, EntryFlyweight.valueOffset(lastEntry, 0), length);
         }
         return length;
+    }
+
+    /**
+     * Works like {@link #get}, but leaves the value in {@link #lastEntry()}.
+     *
+     * @param copiesValue false to copy only the fields before the value.
+     */
+    public int load(final DirectBuffer entry, final boolean copiesValue)
+    {
+        return lookup(entry, 0, copiesValue ? Wanted.VALUE : Wanted.HEADER);
     }
 
     /**
@@ -227,7 +282,7 @@ public final class TableReader
     }
 
     /** Returns the length of a key's value, which is copied to a private buffer, or else that of its whole entry. */
-    private int lookup(final DirectBuffer key, final int offset, final boolean isForEntryLength)
+    private int lookup(final DirectBuffer key, final int offset, final Wanted wanted)
     {
         while (true)
         {
@@ -244,7 +299,7 @@ public final class TableReader
             }
             else
             {
-                result = read(record, isForEntryLength);
+                result = read(record, wanted);
             }
             if (isUnchanged(epoch))
             {
@@ -362,8 +417,9 @@ public final class TableReader
         return memory.getIntVolatile(layout.bucketOffset(nameHash));
     }
 
-    private int read(final int record, final boolean isForEntryLength)
+    private int read(final int record, final Wanted wanted)
     {
+        final boolean isForEntryLength = wanted == Wanted.ENTRY_LENGTH;
         final int entry = TableRecord.entry(record);
         final int length = entryLength(record);
         final int valueOffset = EntryFlyweight.valueOffset(memory, entry);
@@ -383,7 +439,7 @@ public final class TableReader
         // The flags can change while the engine reuses the memory, so the field is located by the checked offset.
         lastDeadlineUs = EntryFlyweight.hasExpiry(memory, entry) ?
             memory.getLong(entry + valueOffset - Long.BYTES, ByteOrder.BIG_ENDIAN) : NO_DEADLINE;
-        lastEntry.putBytes(0, memory, entry, length);
+        lastEntry.putBytes(0, memory, entry, wanted == Wanted.VALUE ? length : valueOffset);
         return hasPassed(lastDeadlineUs) ? NO_VALUE : length - valueOffset;
     }
 

@@ -110,7 +110,7 @@ final class TableStore
     /** Returns the current record for an entry's key, or {@link TableRecord#NONE}. */
     int find(final DirectBuffer buffer, final int entry)
     {
-        return memory.getInt(index.find(buffer, entry));
+        return index.record(index.find(buffer, entry));
     }
 
     /**
@@ -200,6 +200,27 @@ final class TableStore
         return true;
     }
 
+    /**
+     * Grows the store and its index toward the size that values of a total length need, within the budget. The index
+     * then splits its chains while they are still empty. Returns true if there is more to do.
+     */
+    boolean growTo(final long length)
+    {
+        final long segmentCount = SPARE_SEGMENTS + Math.min(length, layout.replicaLimit()) / segmentCapacity;
+        while (budget.hasRemaining())
+        {
+            if (!index.grow(log.segmentCount()))
+            {
+                if (log.segmentCount() >= segmentCount || !grow())
+                {
+                    return false;
+                }
+                budget.spend(WorkBudget.copyCost(layout.indexLength));
+            }
+        }
+        return true;
+    }
+
     /** Lets the clients add entries again if the system has memory now. */
     void retryGrowth()
     {
@@ -236,7 +257,7 @@ final class TableStore
         memory.putShort(record + TableRecord.MARK_OFFSET, mark);
         memory.putBytes(record + TableRecord.DIGEST_OFFSET, entry.buffer(), 0, StagedEntry.ENTRY + entry.length());
         final int link = index.find(entry.buffer(), StagedEntry.ENTRY);
-        counts.onPut(record, memory.getInt(link));
+        counts.onPut(record, index.record(link));
         // Update the index before the head, so that a watcher that sees the change can also look it up.
         link(link, record, TableRecord.REPLACED);
         log.commit(footprint);
@@ -245,7 +266,7 @@ final class TableStore
 
     private void link(final int link, final int record, final int flagOfOld)
     {
-        final int old = memory.getInt(link);
+        final int old = index.record(link);
         if (old != TableRecord.NONE)
         {
             TableRecord.addFlag(memory, old, flagOfOld);

@@ -195,15 +195,18 @@ public final class TableSummary
         return buffer.getLong(BUCKETS_OFFSET + bucket * Long.BYTES, BIG_ENDIAN);
     }
 
-    /** Returns true if this summary covers every dot of another. */
-    boolean covers(final TableSummary other)
+    /** Returns the number of dots in a range of another summary that this summary does not cover. */
+    long missingCount(final TableSummary other, final int otherRange)
     {
-        boolean isCovered = true;
-        for (int i = 0; isCovered && i < other.rangeCount(); i++)
+        final long writer = other.writer(otherRange);
+        final long first = other.first(otherRange);
+        final long last = other.last(otherRange);
+        long count = last - first + 1;
+        for (int i = firstRangeFrom(writer, first); i < rangeCount() && writer(i) == writer && first(i) <= last; i++)
         {
-            isCovered = covers(other.writer(i), other.first(i), other.last(i));
+            count -= Math.min(last, last(i)) - Math.max(first, first(i)) + 1;
         }
-        return isCovered;
+        return count;
     }
 
     boolean covers(final long writer, final long counter)

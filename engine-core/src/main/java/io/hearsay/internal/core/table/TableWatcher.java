@@ -33,6 +33,9 @@ public final class TableWatcher
     @Nullable WatchedTable table;
     int index;
 
+    /** Finds the keys with the prefix. It is created for the first search that uses sorted keys. */
+    @Nullable PrefixQuery query;
+
     private final Runnable onPending;
     private final Object2ObjectHashMap<WatchedKey, Slot> slotByKey = new Object2ObjectHashMap<>();
     private final ArrayList<Slot> slots = new ArrayList<>();

@@ -42,13 +42,19 @@ class WatchedKey
     /** Copies another key. This key must not be in a map, and must never have {@linkplain #wrap wrapped} an array. */
     final void copy(final WatchedKey other)
     {
-        if (bytes.length < other.length)
-        {
-            bytes = new byte[BitUtil.align(other.length, CAPACITY_STEP)];
-        }
-        System.arraycopy(other.bytes, other.offset, bytes, 0, other.length);
-        length = other.length;
+        copy(other.bytes, other.offset, other.length);
         hash = other.hash;
+    }
+
+    /** Works like {@link #copy(WatchedKey)}, for a key that needs no hash. */
+    final void copy(final byte[] source, final int sourceOffset, final int sourceLength)
+    {
+        if (bytes.length < sourceLength)
+        {
+            bytes = new byte[BitUtil.align(sourceLength, CAPACITY_STEP)];
+        }
+        System.arraycopy(source, sourceOffset, bytes, 0, sourceLength);
+        length = sourceLength;
     }
 
     final byte[] bytes()

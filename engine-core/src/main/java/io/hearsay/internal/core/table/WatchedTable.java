@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the watchers of a key in one table, with one hash lookup for the chosen keys and one for each distinct prefix
- * length. It also scans the table, once for all the prefix watchers that are waiting. Not thread-safe.
+ * length. It also scans the table, once for all the watchers that are waiting and cannot use its sorted keys.
+ * Not thread-safe.
  */
 @NullMarked
 final class WatchedTable extends WatchedKey
@@ -152,7 +153,7 @@ final class WatchedTable extends WatchedKey
         if (step == TableIterator.Step.VALUE)
         {
             final int length = EntryFlyweight.keyLength(keys.buffer(), 0);
-            key.wrap(keys.buffer().byteArray(), keys.length() - length, length, seed);
+            key.wrap(keys.buffer().byteArray(), EntryFlyweight.keyEnd(keys.buffer(), 0) - length, length, seed);
             for (int i = 0; i < prefixLengths.size(); i++)
             {
                 for (Selector selector = findPrefix(i); selector != null; selector = selector.next)

@@ -67,6 +67,9 @@ public final class RangeFlyweight
     /** The value that reports that the process of the node whose ID is in the origin field has ended. */
     public static final long EXIT = LAG + 1;
 
+    /** Identifies the record whose origin field has the bytes that the values of the sender's tables occupy. */
+    public static final long TABLE_LENGTH = EXIT + 1;
+
     /** Length of the destination node ID that precedes the records of a PullRequest. */
     public static final int TO_LENGTH = Long.BYTES;
 

@@ -151,7 +151,7 @@ class ChangeFeedTest
         final List<TestWatcher> watchers =
             IntStream.range(0, 500).mapToObj(i -> new TestWatcher(feed).prefix(i + "/")).toList();
 
-        feed.read(501);
+        feed.read(1_600); // The scan, and a lookup and a key for each watcher.
 
         assertFalse(feed.isSearching());
         watchers.forEach(TestWatcher::drain);

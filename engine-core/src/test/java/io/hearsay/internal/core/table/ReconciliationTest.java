@@ -52,6 +52,7 @@ class ReconciliationTest
     void shouldKeepARemovalThatWasMadeDuringAnIncompleteSync()
     {
         a.put("key", "value");
+        List.of("second", "third").forEach(a::remove); // These keep the session incomplete.
         final TestReplica.Session session = new TestReplica.Session(b, a);
         while (b.get("key") == null)
         {

@@ -33,7 +33,8 @@ final class TestWatcher
 
     static ChangeFeed feed(final TestReplica replica)
     {
-        final ChangeFeed feed = new ChangeFeed(() -> (replica.wallUs() - TestReplica.START_US) * 1_000, 7);
+        final ChangeFeed feed =
+            new ChangeFeed(() -> (replica.wallUs() - TestReplica.START_US) * 1_000, 7, 1 << 20);
         feed.attach(replica.table.newReader(), 0);
         return feed;
     }

@@ -247,6 +247,11 @@ public final class EngineStatus implements AutoCloseable
         return tableRows.read();
     }
 
+    public TableRows tableRows()
+    {
+        return tableRows;
+    }
+
     public LatencySnapshot latency(final LatencyDescriptor descriptor)
     {
         final int offset = histogramsOffset + StatusDescriptor.histogramOffset(descriptor.ordinal());

@@ -10,6 +10,7 @@ import io.hearsay.internal.core.counters.Condition;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.Minority;
+import io.hearsay.internal.core.counters.TableRows;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
@@ -37,6 +38,7 @@ public final class EngineView
     /** The reader of the engine's counters, which is created on first use and guarded by this object. */
     private EngineStatus status;
     private TableReader stampReader;
+    private volatile TableRows tableRows;
     private Limit limit;
     private long limitNs;
 
@@ -68,6 +70,18 @@ public final class EngineView
             stampReader = newTableReader();
         }
         return stampReader;
+    }
+
+    /** Returns the engine's counts of the tables. The caller must keep the shared memory mapped. */
+    public TableRows tableRows()
+    {
+        TableRows rows = tableRows;
+        if (rows == null)
+        {
+            rows = EngineStatus.of(engine.file()).tableRows();
+            tableRows = rows;
+        }
+        return rows;
     }
 
     /** Returns an engine counter, or 0 if the engine is not connected. */

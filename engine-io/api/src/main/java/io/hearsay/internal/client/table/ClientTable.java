@@ -18,8 +18,11 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.client.connection.Attachment;
 import io.hearsay.internal.client.connection.ClientConnection;
+import io.hearsay.internal.core.counters.TableRows;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.PrefixQuery;
+import io.hearsay.internal.core.table.SortedKeys;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -58,10 +61,20 @@ public final class ClientTable implements SharedTable
 
     /** Created when the application first selects keys or polls. */
     private TablePoller poller;
-    private int pendingSlot;
 
-    /** The version of the latest read's slot of pending writes, or -1 if its value must not be cached. */
-    private long pendingVersion;
+    /** The entry and the stamp that the latest successful read has found. */
+    private DirectBuffer found = pendingValue;
+    private int foundLength;
+    private ReadStamp stamp = ReadStamp.NEVER_CURRENT;
+
+    /** The slot in which the engine has last counted this table. */
+    private int countSlot = TableRows.OTHERS;
+
+    /** The part of an entry that a read needs. */
+    public enum Need
+    {
+        PRESENCE, VALUE, VALUE_AND_STAMP
+    }
 
     private enum Awaited
     {
@@ -83,7 +96,7 @@ public final class ClientTable implements SharedTable
         isRates = name.equals(TableLimits.RATES_TABLE);
         access = new ReplicaAccess(attachment, recovery, !isRates);
         header = new ClientEntry(wait.host());
-        scan = new TableScan(this.name, header);
+        scan = new TableScan(this.name, header, feed);
     }
 
     @Override
@@ -156,29 +169,35 @@ public final class ClientTable implements SharedTable
         return offer(valueAt + valueLength);
     }
 
-    /** Returns true if a plain put would fail as {@link GossipClient#TOO_LONG}. Writes nothing. */
-    public boolean isTooLong(final DirectBuffer key, final int valueLength)
+    /** Returns the longest total of key and value that this client's store and ring accept in a plain put. */
+    public int maxDataLength()
     {
-        if (key.capacity() > MAX_KEY_LENGTH || valueLength > MAX_VALUE_LENGTH)
-        {
-            return true;
-        }
         if (!access.enter())
         {
-            return false;
+            return Integer.MAX_VALUE; // The first write reports that the client is closed.
         }
 
-        final ClientConnection connection = access.connection();
-        final TableReader reader = access.reader();
         try
         {
-            final int length = EntryFlyweight.put(entry, 0, 0, name, key, 0, key.capacity()) + valueLength;
-            return !reader.isLengthAllowed(length) || length > connection.main.maxMessageLength();
+            return Math.min(access.reader().maxEntryLength(), access.connection().main.maxMessageLength()) -
+                EntryFlyweight.HEADER_LENGTH - name.length;
         }
         finally
         {
-            connection.exit();
+            access.connection().exit();
         }
+    }
+
+    /** Returns true if a plain put would fail as {@link GossipClient#TOO_LONG}. Writes nothing. */
+    public boolean isTooLong(final DirectBuffer key, final int valueLength)
+    {
+        return isTooLong(key.capacity(), valueLength, maxDataLength());
+    }
+
+    /** Works like {@link #isTooLong(DirectBuffer, int)}, given the {@link #maxDataLength()}. */
+    public static boolean isTooLong(final int keyLength, final int valueLength, final int maxDataLength)
+    {
+        return keyLength > MAX_KEY_LENGTH || valueLength > MAX_VALUE_LENGTH || keyLength + valueLength > maxDataLength;
     }
 
     @Override
@@ -337,21 +356,22 @@ public final class ClientTable implements SharedTable
         final MutableDirectBuffer value,
         final int valueOffset)
     {
-        return get(key, keyOffset, keyLength, value, valueOffset, true);
+        final int length = find(key, keyOffset, keyLength, Need.VALUE, true);
+        if (length > 0)
+        {
+            value.putBytes(valueOffset, found, EntryFlyweight.valueOffset(found, 0), length);
+        }
+        return length;
     }
 
     /**
-     * Works like {@link #get(DirectBuffer, int, int, MutableDirectBuffer, int)}.
+     * Works like {@link #get(DirectBuffer, int, int, MutableDirectBuffer, int)}, but leaves the value in
+     * {@link #foundEntry()}.
      *
      * @param provesAbsence false to return {@link #NO_VALUE} even if the replica may be missing the key.
      */
-    public int get(
-        final DirectBuffer key,
-        final int keyOffset,
-        final int keyLength,
-        final MutableDirectBuffer value,
-        final int valueOffset,
-        final boolean provesAbsence)
+    public int find(
+        final DirectBuffer key, final int keyOffset, final int keyLength, final Need need, final boolean provesAbsence)
     {
         header.clear();
         if (!access.enterForRead())
@@ -368,7 +388,8 @@ public final class ClientTable implements SharedTable
 
             final boolean hadAllKeys = access.source().hasAllKeys();
             EntryFlyweight.put(entry, 0, 0, name, key, keyOffset, keyLength);
-            final int length = lookUp(value, valueOffset);
+            final int length = lookUp(need);
+            foundLength = length;
             if (length == NO_VALUE && provesAbsence && !hadAllKeys)
             {
                 throw notSynced();
@@ -381,15 +402,13 @@ public final class ClientTable implements SharedTable
         }
     }
 
-    private int lookUp(final MutableDirectBuffer value, final int valueOffset)
+    private int lookUp(final Need need)
     {
-        pendingSlot = PendingWrites.slot(entry);
-        final long version = access.pendingWrites().version(pendingSlot);
+        stamp = ReadStamp.NEVER_CURRENT;
         final int pendingLength = access.unappliedWrites().get(entry, pendingValue);
-        pendingVersion = pendingLength == PendingWrites.NOT_PENDING && access.last() == null ? version : -1;
         if (pendingLength >= 0)
         {
-            value.putBytes(valueOffset, pendingValue, EntryFlyweight.valueOffset(pendingValue, 0), pendingLength);
+            found = pendingValue;
             header.onPending(pendingValue, 0, access.connection().nodeId());
         }
         if (pendingLength != PendingWrites.NOT_PENDING)
@@ -398,12 +417,31 @@ public final class ClientTable implements SharedTable
         }
 
         final TableReader source = access.source();
-        final int length = source.get(entry, 0, value, valueOffset);
+        final int length = source.load(entry, need != Need.PRESENCE);
         if (length != NO_VALUE)
         {
-            header.onStored(source.lastEntry(), source);
+            found = source.lastEntry();
+            header.onStored(found, source);
+            if (need == Need.VALUE_AND_STAMP && access.last() == null)
+            {
+                stamp = new RecordStamp(
+                    attachment, access.connection(), access.pendingWrites(), access.stampReader(), source.lastRecord(),
+                    source.lastSequence(), source.lastDeadlineUs(), PendingWrites.slot(entry));
+            }
         }
         return length;
+    }
+
+    /** Returns a buffer on the heap that has the entry of the latest successful {@link #find} at offset 0. */
+    public DirectBuffer foundEntry()
+    {
+        return found;
+    }
+
+    /** Returns the length of that entry's value. */
+    public int foundLength()
+    {
+        return foundLength;
     }
 
     @Override
@@ -412,13 +450,10 @@ public final class ClientTable implements SharedTable
         return header;
     }
 
-    /** Returns the stamp of the value that the latest call of <code>get</code> has found. */
-    public ReadStamp lastRead()
+    /** Returns the stamp of the value that the latest {@link #find} has found. */
+    public ReadStamp foundStamp()
     {
-        final TableReader reader = access.reader();
-        return new RecordStamp(
-            attachment, access.connection(), access.pendingWrites(), access.stampReader(), reader.lastRecord(),
-            reader.lastEpoch(), reader.lastDeadlineUs(), pendingSlot, pendingVersion);
+        return stamp;
     }
 
     /** Returns the feed that all watchers of this table's client share. */
@@ -494,35 +529,54 @@ public final class ClientTable implements SharedTable
     public int forEach(
         final DirectBuffer keyPrefix, final int prefixOffset, final int prefixLength, final ChangeHandler handler)
     {
-        return scan(keyPrefix, prefixOffset, prefixLength, Integer.MAX_VALUE, handler);
+        return scan(keyPrefix, prefixOffset, prefixLength, prefixLength > 0, handler);
+    }
+
+    /** Works like {@link #forEach(DirectBuffer, int, int, ChangeHandler)}, but never builds the sorted keys. */
+    public int scan(final byte[] keyPrefix, final ChangeHandler handler)
+    {
+        return scan(new UnsafeBuffer(keyPrefix), 0, keyPrefix.length, false, handler);
     }
 
     private int scan(
         final DirectBuffer keyPrefix,
         final int prefixOffset,
         final int prefixLength,
-        final int limit,
+        final boolean usesSortedKeys,
         final ChangeHandler handler)
     {
-        if (!access.enterForRead())
-        {
-            throw closed();
-        }
-
+        enterForQuery();
         // The handler may use this table, and thereby select another replica.
         final ClientConnection entered = access.connection();
         final LastReplica replica = access.last();
         try
         {
-            if (!access.source().hasAllKeys())
-            {
-                throw notSynced();
-            }
-            return scan.forEach(access, keyPrefix, prefixOffset, prefixLength, limit, handler);
+            return scan.begin(access, keyPrefix, prefixOffset, prefixLength).forEach(usesSortedKeys, handler);
         }
         finally
         {
             ReplicaAccess.exit(entered, replica);
+        }
+    }
+
+    /**
+     * Passes the pending writes to the keys with a prefix to a handler, and then the stored keys in ascending order to
+     * a visitor. Neither may use this table.
+     *
+     * @return false if the sorted keys are unavailable, in which case the caller must discard the result and scan.
+     */
+    public boolean forEachSorted(
+        final byte[] keyPrefix, final ChangeHandler pendingHandler, final SortedKeys.Visitor visitor)
+    {
+        enterForQuery();
+        try
+        {
+            scan.begin(access, new UnsafeBuffer(keyPrefix), 0, keyPrefix.length).forEachPending(pendingHandler);
+            return feed.run(new PrefixQuery(name, visitor).begin(keyPrefix, 0, keyPrefix.length), access.generation());
+        }
+        finally
+        {
+            access.exit();
         }
     }
 
@@ -537,11 +591,53 @@ public final class ClientTable implements SharedTable
         return count(1) == 0;
     }
 
+    /** Counts the values. It may stop counting at the limit. */
     private int count(final int limit)
     {
-        final int count = scan(EMPTY, 0, 0, limit, (buffer, keyOffset, keyLength, valueOffset, valueLength) -> {});
-        header.clear();
-        return count;
+        enterForQuery();
+        try
+        {
+            final TableScan counter = scan.begin(access, EMPTY, 0, 0);
+            final int count = counter.hasPendingWrites() || access.last() != null ? TableRows.UNKNOWN : engineCount();
+            return count == TableRows.UNKNOWN ? counter.count(limit) : count;
+        }
+        finally
+        {
+            header.clear();
+            access.exit();
+        }
+    }
+
+    private int engineCount()
+    {
+        final TableRows rows = access.connection().view.tableRows();
+        final int count = rows.exactKeyCount(countSlot, name);
+        if (count != TableRows.UNKNOWN)
+        {
+            return count;
+        }
+        countSlot = rows.find(name);
+        return rows.exactKeyCount(countSlot, name);
+    }
+
+    /** Selects a replica that has all keys. The caller must exit it. */
+    private void enterForQuery()
+    {
+        if (!access.enterForRead())
+        {
+            throw closed();
+        }
+        if (!access.source().hasAllKeys())
+        {
+            try
+            {
+                throw notSynced();
+            }
+            finally
+            {
+                access.exit();
+            }
+        }
     }
 
     @Override

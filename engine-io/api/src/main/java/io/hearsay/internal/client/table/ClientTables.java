@@ -26,6 +26,11 @@ public final class ClientTables
         return new ClientTable(attachment, recovery, feed, name, attachment.newWait(ClientEvents.TABLE));
     }
 
+    public TableFeed feed()
+    {
+        return feed;
+    }
+
     /** Returns true from a reattachment until the client reads the new replica and has restored its entries. */
     public boolean isRecovering()
     {

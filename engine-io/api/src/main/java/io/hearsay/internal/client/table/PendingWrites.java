@@ -83,10 +83,16 @@ final class PendingWrites
         return storedLength;
     }
 
-    /** Returns a number that changes with every write to a key in the given {@linkplain #slot slot}. */
-    long version(final int slot)
+    /** Returns true if a write to any key in the given {@linkplain #slot slot} is pending. */
+    boolean isPending(final int slot)
     {
-        return newestBySlot.get(slot);
+        final long position = newestBySlot.get(slot);
+        if (position < tail)
+        {
+            return false;
+        }
+        final long ringPosition = buffer.getLong(offset(position) + RING_POSITION_OFFSET);
+        return isIntact(position) && ringPosition > appliedPosition.getAsLong();
     }
 
     /** Returns true if an entry can be added. The caller must hold the write lock. */

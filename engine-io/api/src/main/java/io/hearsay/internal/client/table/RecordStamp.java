@@ -7,7 +7,8 @@ import io.hearsay.internal.shm.ReadStamp;
 
 /**
  * Identifies the table record from which a client has read a value. The value is current until the engine replaces,
- * hides or moves the record, the client writes to a key in the same slot, or the client reattaches.
+ * hides or moves the record, or the client reattaches. It is not known to be current while the client has a pending
+ * write to a key in the same slot.
  */
 record RecordStamp(
     Attachment attachment,
@@ -15,10 +16,9 @@ record RecordStamp(
     PendingWrites pendingWrites,
     TableReader reader,
     int record,
-    long epoch,
+    long sequence,
     long deadlineUs,
-    int pendingSlot,
-    long pendingVersion) implements ReadStamp
+    int pendingSlot) implements ReadStamp
 {
     @Override
     public boolean expires()
@@ -29,15 +29,16 @@ record RecordStamp(
     @Override
     public boolean isCurrent()
     {
-        if (attachment.current() != connection || pendingWrites.version(pendingSlot) != pendingVersion ||
-            !connection.enter())
+        if (attachment.current() != connection || !connection.enter())
         {
             return false;
         }
 
         try
         {
-            return reader.isCurrent(record, epoch) && !reader.hasPassed(deadlineUs);
+            // The engine flags the record before a write stops being pending.
+            return !pendingWrites.isPending(pendingSlot) && reader.isCurrent(record, sequence) &&
+                !reader.hasPassed(deadlineUs);
         }
         finally
         {

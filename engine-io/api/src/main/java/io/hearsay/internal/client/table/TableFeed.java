@@ -10,6 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.hearsay.internal.core.table.ChangeFeed;
+import io.hearsay.internal.core.table.KeyQuery;
 import io.hearsay.internal.core.table.TableWatcher;
 import io.hearsay.internal.core.table.WatchEvent;
 import org.agrona.DirectBuffer;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class TableFeed
 {
+    private static final int INDEX_HEAP_FRACTION = 32;
+    private static final int KEYS_PER_STEP = 1_024;
+
     @GuardedBy("this")
     private final ReplicaAccess access;
     @GuardedBy("this")
@@ -35,7 +39,8 @@ public final class TableFeed
     TableFeed(final ReplicaAccess access, final NanoClock clock)
     {
         this.access = access;
-        feed = new ChangeFeed(clock, ThreadLocalRandom.current().nextLong());
+        feed = new ChangeFeed(
+            clock, ThreadLocalRandom.current().nextLong(), Runtime.getRuntime().maxMemory() / INDEX_HEAP_FRACTION);
     }
 
     /** Removes a watcher once its owner, which has no method to close it, has become unreachable. */
@@ -87,6 +92,47 @@ public final class TableFeed
         {
             feed.attach(access.source(), access.generation());
             return feed.read(limit);
+        }
+        finally
+        {
+            access.exit();
+        }
+    }
+
+    /**
+     * Runs a query to its end, and releases the lock between its steps.
+     *
+     * @param generation identifies the engine whose replica the caller is reading.
+     * @return false if the sorted keys of that replica are unavailable.
+     */
+    boolean run(final KeyQuery query, final int generation)
+    {
+        try
+        {
+            KeyQuery.Status status = KeyQuery.Status.RUNNING;
+            while (status == KeyQuery.Status.RUNNING)
+            {
+                status = advance(query, generation);
+            }
+            return status == KeyQuery.Status.FINISHED;
+        }
+        finally
+        {
+            query.reset();
+        }
+    }
+
+    private synchronized KeyQuery.Status advance(final KeyQuery query, final int generation)
+    {
+        if (!access.enterForRead())
+        {
+            return KeyQuery.Status.UNAVAILABLE;
+        }
+
+        try
+        {
+            feed.attach(access.source(), access.generation());
+            return access.generation() == generation ? feed.advance(query, KEYS_PER_STEP) : KeyQuery.Status.UNAVAILABLE;
         }
         finally
         {

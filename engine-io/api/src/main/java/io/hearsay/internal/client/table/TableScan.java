@@ -1,9 +1,13 @@
 package io.hearsay.internal.client.table;
 
+import io.hearsay.Change;
 import io.hearsay.engine.ChangeHandler;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.EntryHandler;
 import io.hearsay.internal.core.table.KeyPrefix;
+import io.hearsay.internal.core.table.KeyQuery;
+import io.hearsay.internal.core.table.PrefixQuery;
+import io.hearsay.internal.core.table.SortedKeys;
 import io.hearsay.internal.core.table.TableIterator;
 import io.hearsay.internal.core.table.TableReader;
 import org.agrona.DirectBuffer;
@@ -16,6 +20,7 @@ import org.agrona.collections.Int2IntHashMap;
  */
 final class TableScan
 {
+    private static final ChangeHandler IGNORE = (buffer, keyOffset, keyLength, valueOffset, valueLength) -> {};
     private static final int NONE = -1;
     private static final int PREVIOUS_OFFSET = 0;
     private static final int LENGTH_OFFSET = PREVIOUS_OFFSET + Integer.BYTES;
@@ -23,6 +28,7 @@ final class TableScan
 
     private final byte[] name;
     private final ClientEntry header;
+    private final TableFeed feed;
     private final KeyPrefix prefix;
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer();
     private final EntryHandler onPendingWrite = this::onPendingWrite;
@@ -31,55 +37,106 @@ final class TableScan
     private final ExpandableArrayBuffer writes = new ExpandableArrayBuffer();
     private final Int2IntHashMap lastByHash = new Int2IntHashMap(NONE);
     private int end;
+    /** The keys that {@link #keyQuery} has found, each after its length. */
+    private final ExpandableArrayBuffer keys = new ExpandableArrayBuffer();
+    private final ExpandableArrayBuffer lookup = new ExpandableArrayBuffer();
+    private final PrefixQuery keyQuery;
+    private int keysEnd;
+    private final CountQuery countQuery;
+
+    /** The state of the client when the scan began. */
     private TableReader reader;
+    private PendingWrites pendingWrites;
+    private long nodeId;
+    private int generation;
+
     private TableIterator iterator;
     private boolean isActive;
 
     /** Serves the scans that a handler of this scan starts. */
     private TableScan nested;
 
-    TableScan(final byte[] name, final ClientEntry header)
+    /** Counts the stored keys, and corrects the result for the pending writes. */
+    private final class CountQuery extends KeyQuery
+    {
+        private int count;
+
+        CountQuery()
+        {
+            super(name);
+        }
+
+        @Override
+        protected boolean read(final SortedKeys sorted, final long nowUs, final int limit)
+        {
+            count = sorted.size(nowUs);
+            for (int write = 0; write < end; write = nextWrite(write))
+            {
+                final int entry = write + ENTRY_OFFSET;
+                final boolean isStored = sorted.contains(
+                    writes.byteArray(), ClientEntry.keyOffset(writes, entry), EntryFlyweight.keyLength(writes, entry),
+                    nowUs);
+                count += (pendingWrites.isRemoval(writes, entry) ? 0 : 1) - (isStored ? 1 : 0);
+            }
+            return true;
+        }
+    }
+
+    TableScan(final byte[] name, final ClientEntry header, final TableFeed feed)
     {
         this.name = name;
         this.header = header;
+        this.feed = feed;
         prefix = new KeyPrefix(name);
+        keyQuery = new PrefixQuery(name, this::onKey);
+        countQuery = new CountQuery();
     }
 
-    /** Passes the values whose keys have a prefix to the handler, up to a limit, and returns their number. */
-    int forEach(
-        final ReplicaAccess access,
-        final DirectBuffer keyPrefix,
-        final int prefixOffset,
-        final int prefixLength,
-        final int limit,
-        final ChangeHandler handler)
+    /** Copies the pending writes to the keys with a prefix, and returns the scan with which to continue. */
+    TableScan begin(
+        final ReplicaAccess access, final DirectBuffer keyPrefix, final int prefixOffset, final int prefixLength)
     {
         if (isActive)
         {
             if (nested == null)
             {
-                nested = new TableScan(name, header);
+                nested = new TableScan(name, header, feed);
             }
-            return nested.forEach(access, keyPrefix, prefixOffset, prefixLength, limit, handler);
+            return nested.begin(access, keyPrefix, prefixOffset, prefixLength);
         }
 
-        final TableReader source = access.source();
-        final PendingWrites pendingWrites = access.unappliedWrites();
         prefix.set(keyPrefix, prefixOffset, prefixLength);
-        if (source != reader)
+        if (access.source() != reader)
         {
-            iterator = new TableIterator(source, prefix);
+            reader = access.source();
+            iterator = new TableIterator(reader, prefix);
         }
-        reader = source;
-        iterator.reset();
-        lastByHash.clear();
-        end = 0;
+        pendingWrites = access.unappliedWrites();
+        nodeId = access.connection().nodeId();
+        generation = access.generation();
+        if (end > 0)
+        {
+            lastByHash.clear();
+            end = 0;
+        }
         pendingWrites.forEach(scratch, onPendingWrite);
+        return this;
+    }
 
+    boolean hasPendingWrites()
+    {
+        return end > 0;
+    }
+
+    /** Passes the values to the handler, and returns their number. */
+    int forEach(final boolean usesSortedKeys, final ChangeHandler handler)
+    {
         isActive = true;
         try
         {
-            return visit(pendingWrites, access.connection().nodeId(), limit, handler);
+            keysEnd = 0;
+            final boolean hasKeys = usesSortedKeys && feed.run(prefix.begin(keyQuery), generation);
+            return (hasKeys ? visitKeys(handler) : visitTable(Integer.MAX_VALUE, handler)) + visitPending(handler);
         }
         finally
         {
@@ -87,10 +144,62 @@ final class TableScan
         }
     }
 
-    private int visit(
-        final PendingWrites pendingWrites, final long nodeId, final int limit, final ChangeHandler handler)
+    /** Passes the newest pending write of each key to the handler, including the removals. */
+    void forEachPending(final ChangeHandler handler)
+    {
+        visitPending(handler);
+        for (int write = 0; write < end; write = nextWrite(write))
+        {
+            final int entry = write + ENTRY_OFFSET;
+            if (pendingWrites.isRemoval(writes, entry))
+            {
+                handler.onRemove(
+                    writes, ClientEntry.keyOffset(writes, entry), EntryFlyweight.keyLength(writes, entry),
+                    Change.Cause.REMOVED);
+            }
+        }
+    }
+
+    /** Counts the values of a scan without a prefix. With a limit, a scan is faster than sorting the keys. */
+    int count(final int limit)
+    {
+        if (limit == Integer.MAX_VALUE && feed.run(countQuery, generation))
+        {
+            return countQuery.count;
+        }
+        return visitTable(limit, IGNORE) + visitPending(IGNORE);
+    }
+
+    private Object onKey(final byte[] bytes, final int offset, final int length, final Object attachment)
+    {
+        keys.putInt(keysEnd, length);
+        keys.putBytes(keysEnd + Integer.BYTES, bytes, offset, length);
+        keysEnd += Integer.BYTES + length;
+        return attachment;
+    }
+
+    private int visitKeys(final ChangeHandler handler)
     {
         int count = 0;
+        for (int key = 0; key < keysEnd; key += Integer.BYTES + keys.getInt(key))
+        {
+            EntryFlyweight.put(lookup, 0, 0, name, keys, key + Integer.BYTES, keys.getInt(key));
+            // The handler may use the reader, so it gets a separate copy of the entry.
+            final int length = isPending(lookup, 0) ? TableReader.NO_VALUE : reader.copyEntry(lookup, scratch);
+            if (length != TableReader.NO_VALUE && reader.isVisible(scratch))
+            {
+                count++;
+                header.onStored(scratch, reader);
+                ClientEntry.deliver(handler, scratch, 0, length);
+            }
+        }
+        return count;
+    }
+
+    private int visitTable(final int limit, final ChangeHandler handler)
+    {
+        int count = 0;
+        iterator.reset();
         while (count < limit && iterator.next())
         {
             if (!isPending(iterator.buffer(), 0))
@@ -100,9 +209,15 @@ final class TableScan
                 ClientEntry.deliver(handler, iterator.buffer(), 0, iterator.length());
             }
         }
-        for (int write = 0; write < end; write += ENTRY_OFFSET + writes.getInt(write + LENGTH_OFFSET))
+        return count;
+    }
+
+    private int visitPending(final ChangeHandler handler)
+    {
+        int count = 0;
+        for (int write = 0; write < end; write = nextWrite(write))
         {
-            if (count < limit && !pendingWrites.isRemoval(writes, write + ENTRY_OFFSET))
+            if (!pendingWrites.isRemoval(writes, write + ENTRY_OFFSET))
             {
                 count++;
                 header.onPending(writes, write + ENTRY_OFFSET, nodeId);
@@ -110,6 +225,11 @@ final class TableScan
             }
         }
         return count;
+    }
+
+    private int nextWrite(final int write)
+    {
+        return write + ENTRY_OFFSET + writes.getInt(write + LENGTH_OFFSET);
     }
 
     private void onPendingWrite(final DirectBuffer buffer, final int entry, final int length)

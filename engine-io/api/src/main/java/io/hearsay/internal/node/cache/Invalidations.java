@@ -244,7 +244,7 @@ public final class Invalidations implements Component
             try
             {
                 receipt = client.isStarted() ?
-                    operations.write(offer, 0, null, () -> "The invalidation is too long.") :
+                    operations.write(offer, 0, () -> "The invalidation is too long.") :
                     operations.failed(new BackPressureException("The node has not been started."));
             }
             catch (final NodeClosedException ex)

@@ -1,6 +1,5 @@
 package io.hearsay.internal.node.send;
 
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -9,7 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -81,6 +81,7 @@ public final class Operations implements Component
 
     /** The unread bytes of table writes that hold a direct callback. They leave most of the client's buffer free. */
     private static final int TABLE_BACKLOG_LENGTH = 32 * 1024;
+    private static final int WRITES_PER_ATTEMPT = 256;
 
     /** The fraction of a flow's queue that holds a direct callback. */
     private static final double HOLD_FRACTION = 0.5;
@@ -120,10 +121,80 @@ public final class Operations implements Component
         }
     }
 
-    /** The writes of one call, which share their receipts because the caller sees only their combined outcome. */
-    public static final class Bulk
+    /** The table writes of one call, which share their receipts because the caller sees only their combined outcome. */
+    public final class Bulk implements Attempt
     {
-        private Receipts.Pending latest;
+        private final int count;
+        private final IntToLongFunction action;
+        private int next;
+        private long startNs;
+        private Receipts.Batch receipt;
+
+        private Bulk(final int count, final IntToLongFunction action)
+        {
+            this.count = count;
+            this.action = action;
+        }
+
+        public boolean hasNext()
+        {
+            return next < count;
+        }
+
+        /**
+         * Offers at least one more write, and returns a future that includes it.
+         *
+         * @param tooLong explains the length limit that the write with an index has exceeded.
+         * @throws HearsayException if the write is rejected.
+         */
+        public CompletableFuture<Receipt> writeNext(final IntFunction<String> tooLong)
+        {
+            startNs = host.nanoTime();
+            offerWrite(this, startNs, Long.MAX_VALUE, () -> tooLong.apply(next));
+            return receipt.future();
+        }
+
+        @Override
+        public long attempt(final long nowNs)
+        {
+            receipt = tableReceipts.tryShare(TABLE_FLOW, receiptDeadlineNs(startNs, nowNs), receipt);
+            if (receipt == null)
+            {
+                return TOO_MANY_FUTURES;
+            }
+
+            long first = 0;
+            long last = 0;
+            try
+            {
+                for (final int end = Math.min(count, next + WRITES_PER_ATTEMPT); next < end; next++)
+                {
+                    final long position = action.applyAsLong(next);
+                    if (position < 0)
+                    {
+                        return last == 0 ? position : last;
+                    }
+                    if (first == 0)
+                    {
+                        first = position;
+                    }
+                    last = position;
+                }
+                return last;
+            }
+            finally
+            {
+                if (last == 0)
+                {
+                    receipt.onRejected();
+                }
+                else
+                {
+                    tableWrites.onAccepted(last);
+                    receipt.onWritten(first, last);
+                }
+            }
+        }
     }
 
     /** A table write or a cache invalidation. */
@@ -131,28 +202,17 @@ public final class Operations implements Component
     {
         private final long startNs = host.nanoTime();
         private final LongSupplier action;
-        private final Bulk bulk;
         private Receipts.Pending receipt;
 
-        TableWrite(final LongSupplier action, final Bulk bulk)
+        TableWrite(final LongSupplier action)
         {
             this.action = action;
-            this.bulk = bulk;
         }
 
         @Override
         public long attempt(final long nowNs)
         {
-            final long deadlineNs = receiptDeadlineNs(startNs, nowNs);
-            if (bulk == null)
-            {
-                receipt = tableReceipts.tryCreate(TABLE_FLOW, deadlineNs);
-            }
-            else
-            {
-                receipt = tableReceipts.tryContinue(TABLE_FLOW, deadlineNs, bulk.latest);
-                bulk.latest = receipt;
-            }
+            receipt = tableReceipts.tryCreate(TABLE_FLOW, receiptDeadlineNs(startNs, nowNs));
             if (receipt == null)
             {
                 return TOO_MANY_FUTURES;
@@ -460,15 +520,27 @@ public final class Operations implements Component
     /**
      * Offers a table write or a cache invalidation, and returns the future of its receipt.
      *
-     * @param bulk is null for a write that needs a separate future.
      * @param tooLong explains the length limit that the operation has exceeded.
      * @throws HearsayException if the operation is rejected.
      */
     public CompletableFuture<Receipt> write(
-        final LongSupplier action, final long timeoutNs, final Bulk bulk, final Supplier<String> tooLong)
+        final LongSupplier action, final long timeoutNs, final Supplier<String> tooLong)
     {
-        final TableWrite write = new TableWrite(action, bulk);
-        final long result = offer(write, write.startNs, timeoutNs);
+        final TableWrite write = new TableWrite(action);
+        offerWrite(write, write.startNs, timeoutNs, tooLong);
+        return write.receipt.future();
+    }
+
+    /** Prepares a number of table writes, given the action that offers the write with an index. */
+    public Bulk bulk(final int count, final IntToLongFunction action)
+    {
+        return new Bulk(count, action);
+    }
+
+    private void offerWrite(
+        final Attempt write, final long startNs, final long timeoutNs, final Supplier<String> tooLong)
+    {
+        final long result = offer(write, startNs, timeoutNs);
         if (timeoutNs > 0 && DirectCall.isActive())
         {
             holdWhile(TABLE_FLOW, () -> tableWrites.backlogLength() > TABLE_BACKLOG_LENGTH || hasNoPermit(TABLE_FLOW));
@@ -477,7 +549,6 @@ public final class Operations implements Component
         {
             throw rejection(result, TABLE_FLOW, tooLong);
         }
-        return write.receipt.future();
     }
 
     /** Offers a table write without a receipt. Returns false during back pressure. */
@@ -683,15 +754,15 @@ public final class Operations implements Component
     }
 
     /**
-     * Starts an operation for each item until one has failed. The result completes when all have succeeded, with their
+     * Starts the next operation until one has failed. The result completes when all have succeeded, with their
      * lowest member count.
      */
-    public <T> CompletableFuture<Receipt> all(
-        final Iterator<T> items, final Function<T, CompletableFuture<Receipt>> operation)
+    public CompletableFuture<Receipt> all(
+        final BooleanSupplier hasNext, final Supplier<CompletableFuture<Receipt>> operation)
     {
         final CompletableFuture<Receipt> result = host.newFuture();
         final AtomicInteger openCount = new AtomicInteger(1);
-        final AtomicInteger memberCount = new AtomicInteger(items.hasNext() ? Integer.MAX_VALUE : 0);
+        final AtomicInteger memberCount = new AtomicInteger(hasNext.getAsBoolean() ? Integer.MAX_VALUE : 0);
         final Runnable onSuccess = () ->
         {
             if (openCount.decrementAndGet() == 0)
@@ -719,9 +790,9 @@ public final class Operations implements Component
 
         // A stage would end the sharing of a future, so it is added only when the next operation has another future.
         CompletableFuture<Receipt> shared = null;
-        while (items.hasNext() && !result.isDone())
+        while (hasNext.getAsBoolean() && !result.isDone())
         {
-            final CompletableFuture<Receipt> receipt = operation.apply(items.next());
+            final CompletableFuture<Receipt> receipt = operation.get();
             if (shared != null && shared != receipt)
             {
                 await.accept(shared);

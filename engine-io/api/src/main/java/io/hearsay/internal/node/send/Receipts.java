@@ -312,7 +312,7 @@ final class Receipts
      * One future for several messages, which succeeds only if all of them are confirmed. It waits for one message
      * first. When that has an outcome, it is sealed, and waits for the range of all its messages.
      */
-    private final class Batch extends Group implements Pending
+    final class Batch extends Group implements Pending
     {
         private final SharedFuture future = new SharedFuture(host);
         private long lowestPosition = Long.MAX_VALUE;
@@ -353,10 +353,16 @@ final class Receipts
         }
 
         @Override
-        public synchronized void onWritten(final long endPosition)
+        public void onWritten(final long endPosition)
         {
-            lowestPosition = Math.min(lowestPosition, endPosition);
-            highestPosition = Math.max(highestPosition, endPosition);
+            onWritten(endPosition, endPosition);
+        }
+
+        /** Works like {@link #onWritten(long)} for several messages, given the ends of the first and the last. */
+        synchronized void onWritten(final long firstPosition, final long lastPosition)
+        {
+            lowestPosition = Math.min(lowestPosition, firstPosition);
+            highestPosition = Math.max(highestPosition, lastPosition);
             unwrittenCount--;
             enqueue();
         }
@@ -503,12 +509,7 @@ final class Receipts
     }
 
     /** Works like {@link #tryCreate}, but may return the previous receipt of the same caller, which may be null. */
-    Pending tryContinue(final Object flow, final long deadlineNs, final Pending previous)
-    {
-        return tryShare(flow, deadlineNs, previous instanceof Batch batch ? batch : null);
-    }
-
-    private Batch tryShare(final Object flow, final long deadlineNs, final Batch open)
+    Batch tryShare(final Object flow, final long deadlineNs, final Batch open)
     {
         if (open != null && open.tryJoin(deadlineNs))
         {

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,7 +13,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.hearsay.BackPressureException;
@@ -35,6 +33,7 @@ import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.node.message.Encoding;
 import io.hearsay.internal.node.send.Operations;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableReference;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Implements {@link Table}. */
@@ -56,6 +55,14 @@ public final class NodeTable<V> implements Table<V>
     /** These buffers wrap the arguments of the current write, and are guarded by {@link #reads} too. */
     private final UnsafeBuffer keyBuffer = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer valueBuffer = new UnsafeBuffer(0, 0);
+
+    private record Encoded(byte[] key, byte[] value)
+    {
+        String explain()
+        {
+            return TableLimits.explain(key.length, value.length);
+        }
+    }
 
     @FunctionalInterface
     private interface Write
@@ -82,7 +89,8 @@ public final class NodeTable<V> implements Table<V>
             reads,
             (key, value) -> writeOrThrow(key, encoding.encode(value), NodeTable::offerPut),
             entries -> writeAllOrThrow(encodeAll(entries), NodeTable::offerPut),
-            keys -> writeAllOrThrow(keys.stream().map(key -> Map.entry(key, EMPTY)).toList(), NodeTable::offerRemoval),
+            keys -> writeAllOrThrow(
+                keys.stream().map(key -> new Encoded(keyBytes(key), EMPTY)).toList(), NodeTable::offerRemoval),
             operations::report);
     }
 
@@ -107,9 +115,7 @@ public final class NodeTable<V> implements Table<V>
     @Override
     public Map<String, V> entries(final String keyPrefix)
     {
-        final Map<String, V> entries = new LinkedHashMap<>();
-        view.decodeAll(keyBytes(keyPrefix)).forEachOrdered(entry -> entries.put(entry.getKey(), entry.getValue()));
-        return Collections.unmodifiableMap(entries);
+        return Collections.unmodifiableMap(view.copy(keyBytes(keyPrefix)));
     }
 
     @Override
@@ -152,7 +158,7 @@ public final class NodeTable<V> implements Table<V>
         final byte[] bytes = encoding.encode(value);
         final byte[] keyBytes = keyBytes(key);
         return operations.tryWrite(
-            action(keyBytes, bytes, write), () -> TableLimits.explain(keyBytes.length, bytes.length));
+            () -> offer(keyBytes, bytes, write), () -> TableLimits.explain(keyBytes.length, bytes.length));
     }
 
     @Override
@@ -174,7 +180,7 @@ public final class NodeTable<V> implements Table<V>
             try
             {
                 return start(
-                    key, EMPTY, null, (table, keyBytes, none) -> table.withdraw(keyBytes, 0, keyBytes.capacity()));
+                    key, EMPTY, (table, keyBytes, none) -> table.withdraw(keyBytes, 0, keyBytes.capacity()));
             }
             catch (final BackPressureException ex)
             {
@@ -195,54 +201,70 @@ public final class NodeTable<V> implements Table<V>
     @Override
     public CompletableFuture<Receipt> putAll(final Map<String, ? extends V> entries)
     {
-        final List<Map.Entry<String, byte[]>> encoded = encodeAll(entries);
-        final Operations.Bulk bulk = new Operations.Bulk();
-        return operations.reporting(() -> writeAll(encoded, () -> operations.all(encoded.iterator(), entry ->
-            operations.reporting(() -> start(entry.getKey(), entry.getValue(), bulk, NodeTable::offerPut)))));
+        final List<Encoded> encoded = encodeAll(entries);
+        final Operations.Bulk bulk = bulk(encoded, NodeTable::offerPut);
+        return operations.reporting(() -> writeAll(encoded, () -> operations.all(
+            bulk::hasNext, () -> operations.reporting(() -> bulk.writeNext(index -> encoded.get(index).explain())))));
     }
 
-    private void writeAllOrThrow(final List<Map.Entry<String, byte[]>> entries, final Write write)
+    private void writeAllOrThrow(final List<Encoded> entries, final Write write)
     {
+        final Operations.Bulk bulk = bulk(entries, write);
         writeAll(entries, () ->
         {
-            entries.forEach(entry -> writeOrThrow(entry.getKey(), entry.getValue(), write));
+            while (bulk.hasNext())
+            {
+                operations.reportFailure(bulk.writeNext(index -> entries.get(index).explain()));
+            }
             return entries;
         });
     }
 
+    private Operations.Bulk bulk(final List<Encoded> entries, final Write write)
+    {
+        return operations.bulk(entries.size(), index -> offer(entries.get(index).key, entries.get(index).value, write));
+    }
+
     /** Runs the writes of the entries. A direct callback cannot wait between them, so it needs capacity for all. */
-    private <T> T writeAll(final List<Map.Entry<String, byte[]>> entries, final Supplier<T> writes)
+    private <T> T writeAll(final List<Encoded> entries, final Supplier<T> writes)
     {
         if (entries.size() <= 1 || !DirectCall.isActive())
         {
             return writes.get();
         }
-
         synchronized (reads) // Every writer takes this lock before the client's write lock.
         {
             return operations.writeAll(entries.size(), () -> client.tables().open(name).writeIfAllFit(
-                entries.stream().mapToInt(entry -> keyBytes(entry.getKey()).length + entry.getValue().length), writes));
+                entries.stream().mapToInt(entry -> entry.key.length + entry.value.length), writes));
         }
     }
 
     /** Encodes and validates all entries, so that an invalid entry cannot cause a partial write. */
-    private List<Map.Entry<String, byte[]>> encodeAll(final Map<? extends String, ? extends V> entries)
+    private List<Encoded> encodeAll(final Map<? extends String, ? extends V> entries)
     {
-        final List<Map.Entry<String, byte[]>> encoded = new ArrayList<>();
-        final ClientTable limits = client.isStarted() ? client.tables().open(name) : null;
+        final List<Encoded> encoded = new ArrayList<>(entries.size());
+        final int maxLength = client.isStarted() ? client.tables().open(name).maxDataLength() : Integer.MAX_VALUE;
+        final MutableReference<String> current = new MutableReference<>();
+        final Supplier<String> subject = () -> "the value of key " + quote(current.get()) + " in table \"" + name + "\"";
+        final Encoding<V> named = new Encoding<>(encoding.codec(), subject);
+        // An application's codec may return an array that it reuses for the next value.
+        final boolean mustCopy = encoding.codec() != Codec.text() && encoding.codec() != Codec.bytes();
         entries.forEach((key, value) ->
         {
+            current.set(key);
             final byte[] keyBytes = keyBytes(key);
-            final Supplier<String> subject = () -> "the value of key " + quote(key) + " in table \"" + name + "\"";
-            Objects.requireNonNull(value, () -> "Cannot write " + subject.get() + ", because it is null.");
-            // A codec may return an array that it reuses for the next value.
-            final byte[] bytes = new Encoding<>(encoding.codec(), subject).encode(value).clone();
-            if (limits != null && limits.isTooLong(new UnsafeBuffer(keyBytes), bytes.length))
+            if (value == null)
             {
-                throw new IllegalArgumentException(
-                    "Cannot write " + subject.get() + ". " + TableLimits.explain(keyBytes.length, bytes.length));
+                throw new NullPointerException("Cannot write " + subject.get() + ", because it is null.");
             }
-            encoded.add(Map.entry(key, bytes));
+
+            final byte[] bytes = named.encode(value);
+            final Encoded entry = new Encoded(keyBytes, mustCopy ? bytes.clone() : bytes);
+            if (ClientTable.isTooLong(keyBytes.length, bytes.length, maxLength))
+            {
+                throw new IllegalArgumentException("Cannot write " + subject.get() + ". " + entry.explain());
+            }
+            encoded.add(entry);
         });
         return encoded;
     }
@@ -345,20 +367,19 @@ public final class NodeTable<V> implements Table<V>
 
     private CompletableFuture<Receipt> write(final String key, final byte[] value, final Write write)
     {
-        return operations.reporting(() -> start(key, value, null, write));
+        return operations.reporting(() -> start(key, value, write));
     }
 
     private void writeOrThrow(final String key, final byte[] value, final Write write)
     {
-        operations.reportFailure(start(key, value, null, write));
+        operations.reportFailure(start(key, value, write));
     }
 
-    private CompletableFuture<Receipt> start(
-        final String key, final byte[] value, final Operations.Bulk bulk, final Write write)
+    private CompletableFuture<Receipt> start(final String key, final byte[] value, final Write write)
     {
         final byte[] keyBytes = keyBytes(key);
         return operations.write(
-            action(keyBytes, value, write), Long.MAX_VALUE, bulk,
+            () -> offer(keyBytes, value, write), Long.MAX_VALUE,
             () -> TableLimits.explain(keyBytes.length, value.length));
     }
 
@@ -371,24 +392,21 @@ public final class NodeTable<V> implements Table<V>
         return key.getBytes(StandardCharsets.UTF_8);
     }
 
-    private LongSupplier action(final byte[] key, final byte[] value, final Write write)
+    private long offer(final byte[] key, final byte[] value, final Write write)
     {
-        return () ->
+        synchronized (reads)
         {
-            synchronized (reads)
+            if (writer == null)
             {
-                if (writer == null)
-                {
-                    writer = client.tables().open(name);
-                }
-                keyBuffer.wrap(key);
-                valueBuffer.wrap(value);
-                final long result = write.offer(writer, keyBuffer, valueBuffer);
-                valueBuffer.wrap(0, 0);
-                client.onTableWrite();
-                return result;
+                writer = client.tables().open(name);
             }
-        };
+            keyBuffer.wrap(key);
+            valueBuffer.wrap(value);
+            final long result = write.offer(writer, keyBuffer, valueBuffer);
+            valueBuffer.wrap(0, 0);
+            client.onTableWrite();
+            return result;
+        }
     }
 
     @Override

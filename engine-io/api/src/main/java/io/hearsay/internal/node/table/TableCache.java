@@ -1,8 +1,6 @@
 package io.hearsay.internal.node.table;
 
-import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -13,8 +11,8 @@ import io.hearsay.Codec;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.client.table.ClientTable;
 import io.hearsay.internal.shm.ReadStamp;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Hashing;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Owns the heap that a node retains for table reads: the values of all tables, and the idle readers
@@ -27,7 +25,7 @@ import org.agrona.collections.Hashing;
 public final class TableCache
 {
     /** The estimated heap usage of a cached value's bookkeeping in bytes. */
-    private static final int ENTRY_OVERHEAD = 288;
+    private static final int ENTRY_OVERHEAD = 232;
     /** Once the cache is full, it admits one of this many values, because an eviction costs more than a miss. */
     private static final int MISSES_PER_ADMISSION = 32;
     private static final int HEAP_FRACTION = 16;
@@ -49,18 +47,22 @@ public final class TableCache
 
     /** Guards the following fields and all changes to sections. No application code runs while it is held. */
     private final Lock lock = new ReentrantLock();
-    private final Set<Cached<?>> evictionOrder = new LinkedHashSet<>();
+
+    /** The ends of the list of values, in the order of their eviction. */
+    private Cached<?> oldest;
+    private Cached<?> newest;
+    private int count;
     private long length;
     private long sweptGeneration = NodeClient.NO_GENERATION;
     private long sweepDeadlineNs;
     private int uncheckedCount;
 
-    record Reader(String name, ClientTable table, ExpandableArrayBuffer buffer)
+    record Reader(String name, ClientTable table, UnsafeBuffer key)
     {
     }
 
     /** The values that one codec has decoded from one table. Only the cache may modify the map. */
-    record Section<V>(SectionKey key, boolean keepsDecoded, ConcurrentHashMap<String, Cached<V>> values)
+    record Section<V>(SectionKey key, ConcurrentHashMap<String, Cached<V>> values)
     {
     }
 
@@ -80,48 +82,78 @@ public final class TableCache
         }
     }
 
+    /**
+     * A value in the cache. The table's sorted keys can still refer to it after its eviction, so the eviction clears its
+     * fields, and every reader must expect null.
+     */
     static final class Cached<V>
     {
-        final byte[] bytes;
+        final Section<V> section;
+        volatile String key;
+
+        /** The encoded value. It is null for text, which is decoded immediately. */
+        volatile byte[] bytes;
+
         /** Is null until the bytes have been decoded, and for a mutable value. */
         volatile V value;
-        private final Section<V> section;
-        private final String key;
-        private final ReadStamp stamp;
+
+        private volatile ReadStamp stamp;
+        private final int length;
+        private Cached<?> older;
+        private Cached<?> newer;
 
         /** A table generation that was read before the stamp was found to be current. */
         private volatile long generation = NodeClient.NO_GENERATION;
 
-        Cached(final Section<V> section, final String key, final ReadStamp stamp, final byte[] bytes, final V value)
+        /** @param valueLength an estimate of the heap that the encoded and the decoded value use, in bytes. */
+        Cached(
+            final Section<V> section,
+            final String key,
+            final ReadStamp stamp,
+            final byte[] bytes,
+            final V value,
+            final int valueLength)
         {
             this.section = section;
             this.key = key;
             this.stamp = stamp;
             this.bytes = bytes;
             this.value = value;
+            length = ENTRY_OVERHEAD + 2 * key.length() + valueLength;
+        }
+
+        /** Returns the {@linkplain EntryCopy content}, or null after the eviction. */
+        Object content()
+        {
+            final V decoded = value;
+            return decoded == null ? bytes : decoded;
         }
 
         boolean isCurrent(final long currentGeneration)
         {
-            if (generation == currentGeneration)
+            if (generation == currentGeneration && currentGeneration != NodeClient.NO_GENERATION)
             {
-                return currentGeneration != NodeClient.NO_GENERATION || stamp.isCurrent();
+                return true;
             }
-            if (!stamp.isCurrent())
+
+            final ReadStamp current = stamp;
+            if (!current.isCurrent())
             {
                 return false;
             }
-            if (!stamp.expires())
+            if (currentGeneration != NodeClient.NO_GENERATION && !current.expires())
             {
                 generation = currentGeneration;
             }
             return true;
         }
 
-        /** Estimates the heap usage in bytes, assuming that a decoded value is twice as long as its encoding. */
-        private long length()
+        private void release()
         {
-            return ENTRY_OVERHEAD + 2L * key.length() + (section.keepsDecoded ? 3L : 1L) * bytes.length;
+            stamp = ReadStamp.NEVER_CURRENT;
+            key = null;
+            bytes = null;
+            value = null;
         }
     }
 
@@ -137,7 +169,7 @@ public final class TableCache
     {
         final Reader idle = idleReaders.getAndSet(slot(name), null);
         return idle != null && idle.name.equals(name) ?
-            idle : new Reader(name, client.tables().open(name), new ExpandableArrayBuffer());
+            idle : new Reader(name, client.tables().open(name), new UnsafeBuffer());
     }
 
     void release(final Reader reader)
@@ -151,11 +183,11 @@ public final class TableCache
     }
 
     @SuppressWarnings("unchecked")
-    <V> Section<V> section(final String name, final Codec<V> codec, final boolean keepsDecoded)
+    <V> Section<V> section(final String name, final Codec<V> codec)
     {
         final SectionKey key = new SectionKey(name, codec);
         final Section<V> existing = (Section<V>)sections.get(key);
-        return existing == null ? new Section<>(key, keepsDecoded, new ConcurrentHashMap<>()) : existing;
+        return existing == null ? new Section<>(key, new ConcurrentHashMap<>()) : existing;
     }
 
     /** Returns true if the value of a key that is not in the cache should be {@linkplain #offer offered}. */
@@ -164,18 +196,24 @@ public final class TableCache
         return !isFull || ++missCount % MISSES_PER_ADMISSION == 0;
     }
 
-    /** Adds a value, unless another thread is changing the cache. */
-    <V> void offer(final Cached<V> added)
+    /** Returns false if a value would evict another, for which a pass over a whole table is no reason. */
+    boolean hasSpace()
+    {
+        return !isFull;
+    }
+
+    /** Adds a value, and returns false if another thread is changing the cache. */
+    <V> boolean offer(final Cached<V> added)
     {
         if (!lock.tryLock())
         {
-            return;
+            return false;
         }
 
         try
         {
-            evictionOrder.add(added);
-            length += added.length();
+            append(added);
+            length += added.length;
             sections.putIfAbsent(added.section.key, added.section);
             final Cached<V> replaced = added.section.values.put(added.key, added);
             if (replaced != null)
@@ -185,10 +223,11 @@ public final class TableCache
             while (length > maxLength)
             {
                 isFull = true;
-                evict(evictionOrder.iterator().next());
+                evict(oldest);
             }
             // The key may have been removed after it was read, but before the latest sweep.
             sweptGeneration = NodeClient.NO_GENERATION;
+            return true;
         }
         finally
         {
@@ -210,20 +249,20 @@ public final class TableCache
             if (uncheckedCount == 0 && nowNs - sweepDeadlineNs >= 0)
             {
                 final boolean isUnchanged = generation == sweptGeneration && generation != NodeClient.NO_GENERATION;
-                uncheckedCount = isUnchanged ? 0 : evictionOrder.size();
+                uncheckedCount = isUnchanged ? 0 : count;
                 sweptGeneration = generation;
                 sweepDeadlineNs = nowNs + SWEEP_INTERVAL_NS;
                 releaseReaders();
             }
 
-            uncheckedCount = Math.min(uncheckedCount, evictionOrder.size());
+            uncheckedCount = Math.min(uncheckedCount, count);
             for (int i = 0; i < CHECKS_PER_STEP && uncheckedCount > 0; i++, uncheckedCount--)
             {
-                final Cached<?> first = evictionOrder.iterator().next();
+                final Cached<?> first = oldest;
                 if (first.isCurrent(generation))
                 {
-                    evictionOrder.remove(first);
-                    evictionOrder.add(first);
+                    unlink(first);
+                    append(first);
                 }
                 else
                 {
@@ -243,9 +282,9 @@ public final class TableCache
         lock.lock();
         try
         {
-            while (!evictionOrder.isEmpty())
+            while (oldest != null)
             {
-                evict(evictionOrder.iterator().next());
+                evict(oldest);
             }
             releaseReaders();
         }
@@ -266,15 +305,55 @@ public final class TableCache
     private void evict(final Cached<?> cached)
     {
         final Section<?> section = cached.section;
-        length -= evictionOrder.remove(cached) ? cached.length() : 0;
+        unlink(cached);
+        length -= cached.length;
         if (isFull && length < maxLength - maxLength / 16)
         {
             isFull = false;
         }
         section.values.remove(cached.key, cached);
+        cached.release();
         if (section.values.isEmpty() && sections.get(section.key) == section)
         {
             sections.remove(section.key);
         }
+    }
+
+    private void append(final Cached<?> cached)
+    {
+        cached.older = newest;
+        if (newest == null)
+        {
+            oldest = cached;
+        }
+        else
+        {
+            newest.newer = cached;
+        }
+        newest = cached;
+        count++;
+    }
+
+    private void unlink(final Cached<?> cached)
+    {
+        if (cached.older == null)
+        {
+            oldest = cached.newer;
+        }
+        else
+        {
+            cached.older.newer = cached.newer;
+        }
+        if (cached.newer == null)
+        {
+            newest = cached.older;
+        }
+        else
+        {
+            cached.newer.older = cached.older;
+        }
+        cached.older = null;
+        cached.newer = null;
+        count--;
     }
 }

@@ -7,8 +7,10 @@ import java.util.AbstractSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
@@ -17,7 +19,6 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 import io.hearsay.CodecException;
 import io.hearsay.Table;
@@ -29,6 +30,7 @@ import io.hearsay.engine.SharedTable;
  */
 final class TableMap<V> extends AbstractMap<String, V>
 {
+    private static final byte[] ALL_KEYS = new byte[0];
     private static final String USE_PUT = "Give each key a single writer that calls Table.get and Table.put, with " +
         "the time to live if the entry has one. For counters and locks, use a database.";
     private static final String USE_REMOVE = "Remove the key unconditionally with remove(key) or through keySet().";
@@ -108,7 +110,7 @@ final class TableMap<V> extends AbstractMap<String, V>
     @Override
     public void clear()
     {
-        removeAction.accept(reads.copyKeys());
+        removeAction.accept(new Keys().stream().toList());
     }
 
     @Override
@@ -174,7 +176,7 @@ final class TableMap<V> extends AbstractMap<String, V>
     @Override
     public Collection<V> values()
     {
-        return new Decoded<>(Entry::getValue);
+        return new Values();
     }
 
     @Override
@@ -221,21 +223,79 @@ final class TableMap<V> extends AbstractMap<String, V>
             text.getBytes(StandardCharsets.UTF_8).length <= SharedTable.MAX_KEY_LENGTH;
     }
 
-    /** Copies the entries whose keys have a prefix, and decodes them lazily. Skips those that cannot be decoded. */
-    Stream<Entry<String, V>> decodeAll(final byte[] keyPrefix)
+    /** Copies the entries whose keys have a prefix. Skips those that cannot be decoded. */
+    Map<String, V> copy(final byte[] keyPrefix)
     {
-        return reads.copyAll(keyPrefix).entrySet().stream()
-            .<Entry<String, V>>map(
-                entry -> new ReadOnlyEntry<>(entry.getKey(), tryDecode(entry.getKey(), entry.getValue())))
-            .filter(entry -> entry.getValue() != null);
+        final EntryCopy copy = reads.copy(keyPrefix, true);
+        final Map<String, V> entries = LinkedHashMap.newLinkedHashMap(copy.size());
+        new EntryIterator(copy).forEachRemaining(entry -> entries.put(entry.getKey(), entry.getValue()));
+        return entries;
+    }
+
+    /** Decodes a copy lazily, and skips the values that cannot be decoded. */
+    private abstract class DecodingIterator<E> implements Iterator<E>
+    {
+        private final EntryCopy.Cursor cursor;
+        private String key;
+        private V value;
+
+        DecodingIterator(final EntryCopy copy)
+        {
+            cursor = copy.cursor();
+        }
+
+        abstract E element(String nextKey, V nextValue);
+
+        @Override
+        public boolean hasNext()
+        {
+            while (value == null && cursor.hasNext())
+            {
+                key = cursor.next();
+                value = tryDecode(key, cursor.content());
+            }
+            return value != null;
+        }
+
+        @Override
+        public E next()
+        {
+            if (!hasNext())
+            {
+                throw new NoSuchElementException();
+            }
+            final E element = element(key, value);
+            value = null;
+            return element;
+        }
+
+        @Override
+        public void remove()
+        {
+            throw notAtomic("removal by value", USE_REMOVE);
+        }
+    }
+
+    private final class EntryIterator extends DecodingIterator<Entry<String, V>>
+    {
+        EntryIterator(final EntryCopy copy)
+        {
+            super(copy);
+        }
+
+        @Override
+        Entry<String, V> element(final String nextKey, final V nextValue)
+        {
+            return new ReadOnlyEntry<>(nextKey, nextValue);
+        }
     }
 
     /** Returns null and notifies the error handler if the value cannot be decoded. */
-    private V tryDecode(final String key, final byte[] bytes)
+    private V tryDecode(final String key, final Object content)
     {
         try
         {
-            return reads.decode(key, bytes);
+            return reads.decode(key, content);
         }
         catch (final CodecException ex)
         {
@@ -316,7 +376,7 @@ final class TableMap<V> extends AbstractMap<String, V>
         @Override
         public Iterator<String> iterator()
         {
-            final Iterator<String> keys = reads.copyKeys().iterator();
+            final EntryCopy.Cursor keys = reads.copy(ALL_KEYS, false).cursor();
             return new Iterator<>()
             {
                 private String lastKey;
@@ -330,6 +390,10 @@ final class TableMap<V> extends AbstractMap<String, V>
                 @Override
                 public String next()
                 {
+                    if (!keys.hasNext())
+                    {
+                        throw new NoSuchElementException();
+                    }
                     lastKey = keys.next();
                     return lastKey;
                 }
@@ -337,23 +401,20 @@ final class TableMap<V> extends AbstractMap<String, V>
                 @Override
                 public void remove()
                 {
-                    keys.remove(); // Throws unless next() has been called.
+                    if (lastKey == null)
+                    {
+                        throw new IllegalStateException("Call next() before each remove().");
+                    }
                     removeAction.accept(List.of(lastKey));
+                    lastKey = null;
                 }
             };
         }
     }
 
     /** A collection with one element for each value that can be decoded. */
-    private class Decoded<E> extends AbstractCollection<E>
+    private abstract class Decoded<E> extends AbstractCollection<E>
     {
-        private final Function<Entry<String, V>, E> mapper;
-
-        Decoded(final Function<Entry<String, V>, E> mapper)
-        {
-            this.mapper = mapper;
-        }
-
         @Override
         public int size()
         {
@@ -376,32 +437,6 @@ final class TableMap<V> extends AbstractMap<String, V>
         public Spliterator<E> spliterator()
         {
             return Spliterators.spliteratorUnknownSize(iterator(), Spliterator.NONNULL);
-        }
-
-        @Override
-        public Iterator<E> iterator()
-        {
-            final Iterator<E> elements = decodeAll(new byte[0]).map(mapper).iterator();
-            return new Iterator<>()
-            {
-                @Override
-                public boolean hasNext()
-                {
-                    return elements.hasNext();
-                }
-
-                @Override
-                public E next()
-                {
-                    return elements.next();
-                }
-
-                @Override
-                public void remove()
-                {
-                    throw notAtomic("removal by value", USE_REMOVE);
-                }
-            };
         }
 
         @Override
@@ -429,11 +464,28 @@ final class TableMap<V> extends AbstractMap<String, V>
         }
     }
 
+    private final class Values extends Decoded<V>
+    {
+        @Override
+        public Iterator<V> iterator()
+        {
+            return new DecodingIterator<>(reads.copy(ALL_KEYS, true))
+            {
+                @Override
+                V element(final String nextKey, final V nextValue)
+                {
+                    return nextValue;
+                }
+            };
+        }
+    }
+
     private final class Entries extends Decoded<Entry<String, V>> implements Set<Entry<String, V>>
     {
-        Entries()
+        @Override
+        public Iterator<Entry<String, V>> iterator()
         {
-            super(entry -> entry);
+            return new EntryIterator(reads.copy(ALL_KEYS, true));
         }
 
         @Override

@@ -4,32 +4,38 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
-import java.util.Map;
-import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
+import io.hearsay.Codec;
 import io.hearsay.TableEntry;
 import io.hearsay.engine.ChangeHandler;
 import io.hearsay.engine.EntryHeader;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.client.table.ClientTable;
+import io.hearsay.internal.client.table.ClientTable.Need;
+import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.SortedKeys;
 import io.hearsay.internal.node.message.Encoding;
 import io.hearsay.internal.node.table.TableCache.Cached;
 import io.hearsay.internal.node.table.TableCache.Reader;
 import io.hearsay.internal.shm.ReadStamp;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads one table for any number of threads. The node's {@link TableCache} has the encoded values of recent reads, and
  * their decoded values if those are immutable. Once a cached value is not current, the next read copies the bytes
  * again, but decodes them only if they differ.
+ * <p>
+ * A copy of many entries takes their keys from the client's {@link SortedKeys}, and attaches the cached values to those
+ * keys. The next copy then needs no lookup for a key that has not changed.
  */
 final class TableReads<V>
 {
+    private static final char REPLACEMENT_CHARACTER = 0xFFFD;
+
     private final String name;
     private final Encoding<V> encoding;
     private final NodeClient client;
@@ -38,6 +44,7 @@ final class TableReads<V>
     private final TableCache.Section<V> section;
     private final ConcurrentHashMap<String, Cached<V>> values;
     private final boolean hasImmutableValues;
+    private final boolean isText;
 
     /** Names a value in an error message, which is rarely needed. */
     private record Source(String key)
@@ -49,8 +56,8 @@ final class TableReads<V>
         }
     }
 
-    private record Copy(
-        ReadStamp stamp, byte[] bytes, long nodeId, long writtenAtUs, long expiresAtUs, boolean isEphemeral)
+    /** The content that was read, and its place in the cache, which is null if the cache was busy. */
+    private record Admitted<V>(Object content, Cached<V> cached)
     {
     }
 
@@ -73,7 +80,8 @@ final class TableReads<V>
         this.client = client;
         this.cache = cache;
         hasImmutableValues = encoding.codec().hasImmutableValues();
-        section = cache.section(name, encoding.codec(), hasImmutableValues);
+        isText = encoding.codec() == Codec.text();
+        section = cache.section(name, encoding.codec());
         values = section.values();
     }
 
@@ -92,32 +100,51 @@ final class TableReads<V>
 
     V get(final String key)
     {
-        final Cached<V> cached = find(key);
-        if (cached == null)
+        final Cached<V> cached = values.get(key);
+        final Object content = cached != null && cached.isCurrent(client.tableGeneration()) ? cached.content() : null;
+        if (content != null)
         {
-            return null;
+            return decode(key, content, cached);
         }
 
-        final V value = cached.value;
-        return value != null ? value : decode(key, cached);
+        final boolean isAdmitted = cached != null || cache.admits();
+        if (isAdmitted)
+        {
+            final Object loaded = readOrAwait(key, Need.VALUE_AND_STAMP, table -> admit(key, table, cached).content);
+            return loaded == null ? null : decode(key, loaded);
+        }
+
+        // No other reader has these bytes, so the codec can keep them.
+        final Object loaded = readOrAwait(key, Need.VALUE, table -> isText ? text(table) : bytes(table));
+        return loaded instanceof byte[] bytes ? encoding.decode(bytes, new Source(key)) : cast(loaded);
     }
 
     boolean contains(final String key)
     {
-        return find(key) != null;
+        final Cached<V> cached = values.get(key);
+        if (cached != null && cached.isCurrent(client.tableGeneration()))
+        {
+            return true;
+        }
+        if (cached != null || cache.admits())
+        {
+            return readOrAwait(key, Need.VALUE_AND_STAMP, table -> admit(key, table, cached)) != null;
+        }
+        return readOrAwait(key, Need.PRESENCE, table -> Boolean.TRUE) != null;
     }
 
     TableEntry<V> entry(final String key)
     {
-        final Copy copy = copyOrAwait(key);
-        if (copy == null)
+        final Entry<byte[]> entry = readOrAwait(key, Need.VALUE, table ->
         {
-            return null;
-        }
-
-        final Instant expiresAt = copy.expiresAtUs == EntryHeader.NO_EXPIRY ? null : instant(copy.expiresAtUs);
-        return new Entry<>(
-            key, decode(key, copy.bytes), copy.nodeId, instant(copy.writtenAtUs), expiresAt, copy.isEphemeral);
+            final EntryHeader header = table.header();
+            final long expiresAtUs = header.expiresAtUs();
+            return new Entry<>(
+                key, bytes(table), header.nodeId(), instant(header.writtenAtUs()),
+                expiresAtUs == EntryHeader.NO_EXPIRY ? null : instant(expiresAtUs), header.isEphemeral());
+        });
+        return entry == null ? null : new Entry<>(
+            key, decode(key, entry.value), entry.nodeId, entry.writtenAt, entry.expiresAt, entry.isEphemeral);
     }
 
     static Instant instant(final long epochUs)
@@ -128,138 +155,250 @@ final class TableReads<V>
     /** Returns a copy of the encoded value, or null. */
     byte[] bytes(final String key)
     {
-        final Copy copy = copyOrAwait(key);
-        return copy == null ? null : copy.bytes;
+        return readOrAwait(key, Need.VALUE, TableReads::bytes);
     }
 
-    /** Works like {@link #bytes}, but returns null for a key that the replica is missing, and never waits. */
+    /** Works like {@link #bytes(String)}, but returns null for a key that the replica is missing, and never waits. */
     byte[] localBytes(final String key)
     {
-        final Copy copy = copy(key, false);
-        return copy == null ? null : copy.bytes;
+        return read(key, Need.VALUE, false, TableReads::bytes);
     }
 
     int size()
     {
         initialCopy.await(name);
-        return read(reader -> reader.table().size());
+        return query(ClientTable::size);
     }
 
     boolean isEmpty()
     {
         initialCopy.await(name);
-        return read(reader -> reader.table().isEmpty());
+        return query(ClientTable::isEmpty);
     }
 
-    /** Copies the keys in their natural order. */
-    Set<String> copyKeys()
+    /** Copies the entries with a prefix, so that no application code runs while shared memory is in use. */
+    EntryCopy copy(final byte[] keyPrefix, final boolean includesValues)
     {
         initialCopy.await(name);
-        final Set<String> keys = new TreeSet<>();
-        read(reader -> reader.table().forEach((buffer, keyOffset, keyLength, valueOffset, valueLength) ->
-            keys.add(buffer.getStringWithoutLengthUtf8(keyOffset, keyLength))));
-        return keys;
+        final SortedMap<String, Object> writes = new TreeMap<>();
+        final ChangeHandler handler = (buffer, keyOffset, keyLength, valueOffset, valueLength) ->
+        {
+            final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
+            if (valueLength == ChangeHandler.REMOVED)
+            {
+                writes.put(key, EntryCopy.REMOVED);
+            }
+            else
+            {
+                writes.put(key, includesValues ? Encoding.copy(buffer, valueOffset, valueLength) : key);
+            }
+        };
+        return query(table ->
+        {
+            final Collector collector = new Collector(includesValues);
+            if (table.forEachSorted(keyPrefix, handler, collector))
+            {
+                return collector.copy.with(writes);
+            }
+            writes.clear();
+            table.scan(keyPrefix, handler);
+            return new EntryCopy().with(writes);
+        });
     }
 
-    /** Copies the encoded entries in key order, so that no application code runs while shared memory is in use. */
-    Map<String, byte[]> copyAll(final byte[] keyPrefix)
+    /** Copies the stored entries. It runs while the feed is locked, so no change can overtake an attachment. */
+    private final class Collector implements SortedKeys.Visitor
     {
-        initialCopy.await(name);
-        final Map<String, byte[]> entries = new TreeMap<>();
-        final ChangeHandler handler = (buffer, keyOffset, keyLength, valueOffset, valueLength) -> entries.put(
-            buffer.getStringWithoutLengthUtf8(keyOffset, keyLength), Encoding.copy(buffer, valueOffset, valueLength));
-        read(reader -> reader.table().forEach(new UnsafeBuffer(keyPrefix), 0, keyPrefix.length, handler));
-        return entries;
+        private final EntryCopy copy = new EntryCopy();
+        private final boolean includesValues;
+        private Reader reader;
+
+        Collector(final boolean includesValues)
+        {
+            this.includesValues = includesValues;
+        }
+
+        @Override
+        public Object onKey(final byte[] bytes, final int offset, final int length, final Object attachment)
+        {
+            if (attachment instanceof Cached<?> cached && cached.section == section)
+            {
+                final String key = cached.key;
+                final Object content = cached.content();
+                if (key != null && content != null)
+                {
+                    copy.add(key, content);
+                    return attachment;
+                }
+            }
+
+            final String key = new String(bytes, offset, length, StandardCharsets.UTF_8);
+            if (includesValues)
+            {
+                return load(key, bytes, offset, length);
+            }
+            copy.add(key, key);
+            return attachment;
+        }
+
+        private Cached<V> load(final String key, final byte[] bytes, final int offset, final int length)
+        {
+            // Bytes that are not UTF-8 share their string with another key, and must not share its cached value.
+            final boolean isCacheable = key.indexOf(REPLACEMENT_CHARACTER) < 0;
+            final Cached<V> cached = isCacheable ? values.get(key) : null;
+            final Object content =
+                cached != null && cached.isCurrent(client.tableGeneration()) ? cached.content() : null;
+            if (content != null)
+            {
+                copy.add(key, content);
+                return cached;
+            }
+
+            if (reader == null)
+            {
+                reader = cache.acquire(name);
+            }
+            reader.key().wrap(bytes);
+            final boolean isAdmitted = cached != null || isCacheable && cache.hasSpace();
+            final ClientTable table = reader.table();
+            if (table.find(reader.key(), offset, length, isAdmitted ? Need.VALUE_AND_STAMP : Need.VALUE, false) ==
+                SharedTable.NO_VALUE)
+            {
+                return null;
+            }
+            if (!isAdmitted)
+            {
+                copy.add(key, isText ? text(table) : bytes(table));
+                return null;
+            }
+
+            final Admitted<V> admitted = admit(key, table, cached);
+            copy.add(key, admitted.content);
+            return table.foundStamp() == ReadStamp.NEVER_CURRENT ? null : admitted.cached;
+        }
     }
 
-    /** Decodes a value, unless the cache has the value for the same bytes. The codec may keep or modify the bytes. */
-    V decode(final String key, final byte[] bytes)
+    /** Returns the value for the {@linkplain EntryCopy content} of an entry. */
+    V decode(final String key, final Object content)
     {
-        final V value = decodedValue(values.get(key), bytes);
-        return value != null ? value : encoding.decode(bytes, new Source(key));
+        return decode(key, content, content instanceof byte[] && hasImmutableValues ? values.get(key) : null);
     }
 
-    private V decode(final String key, final Cached<V> cached)
+    /** Decodes bytes, unless the cached value is for the same bytes. */
+    private V decode(final String key, final Object content, final Cached<V> cached)
     {
-        final V value = encoding.decode(encoding.protect(cached.bytes), new Source(key));
-        if (hasImmutableValues)
+        if (!(content instanceof byte[] bytes))
+        {
+            return cast(content);
+        }
+
+        final boolean isSame = hasImmutableValues && cached != null && Arrays.equals(cached.bytes, bytes);
+        final V known = isSame ? cached.value : null;
+        if (known != null)
+        {
+            return known;
+        }
+
+        final V value = encoding.decode(encoding.protect(bytes), new Source(key));
+        if (isSame && !(value instanceof byte[])) // Such a value would look like an encoded one.
         {
             cached.value = value;
         }
         return value;
     }
 
-    private V decodedValue(final Cached<V> cached, final byte[] bytes)
+    @SuppressWarnings("unchecked")
+    private V cast(final Object decoded)
     {
-        return hasImmutableValues && cached != null && Arrays.equals(cached.bytes, bytes) ? cached.value : null;
+        return (V)decoded;
     }
 
-    /** Returns the current value of a key, which the cache may not have admitted, or null. */
-    private Cached<V> find(final String key)
+    /** Offers the value that a table has just found to the cache. */
+    private Admitted<V> admit(final String key, final ClientTable table, final Cached<V> outdated)
     {
-        final Cached<V> cached = values.get(key);
-        return cached != null && cached.isCurrent(client.tableGeneration()) ? cached : refresh(key, cached);
-    }
-
-    private Cached<V> refresh(final String key, final Cached<V> outdated)
-    {
-        final Copy copy = copyOrAwait(key);
-        if (copy == null)
+        final Cached<V> fresh;
+        if (isText)
         {
-            return null;
+            final String text = text(table);
+            final int length = table.foundLength();
+            fresh = new Cached<>(
+                section, key, table.foundStamp(), null, cast(text), text.length() == length ? length : 2 * length);
+        }
+        else
+        {
+            // A decoded value is assumed to be twice as long as its encoding.
+            final byte[] bytes = bytes(table);
+            final V value = outdated != null && Arrays.equals(outdated.bytes, bytes) ? outdated.value : null;
+            fresh = new Cached<>(
+                section, key, table.foundStamp(), bytes, value, (hasImmutableValues ? 3 : 1) * bytes.length);
         }
 
-        final Cached<V> fresh = new Cached<>(section, key, copy.stamp, copy.bytes, decodedValue(outdated, copy.bytes));
-        if (outdated != null || cache.admits())
-        {
-            cache.offer(fresh);
-        }
-        return fresh;
+        final Object content = fresh.content();
+        return new Admitted<>(content, cache.offer(fresh) ? fresh : null);
     }
 
-    private Copy copyOrAwait(final String key)
+    private static byte[] bytes(final ClientTable table)
+    {
+        final int offset = EntryFlyweight.valueOffset(table.foundEntry(), 0);
+        return Arrays.copyOfRange(table.foundEntry().byteArray(), offset, offset + table.foundLength());
+    }
+
+    private static String text(final ClientTable table)
+    {
+        final int offset = EntryFlyweight.valueOffset(table.foundEntry(), 0);
+        return new String(table.foundEntry().byteArray(), offset, table.foundLength(), StandardCharsets.UTF_8);
+    }
+
+    private <T> T readOrAwait(final String key, final Need need, final Function<ClientTable, T> copier)
     {
         final boolean wasCopied = initialCopy.isDone();
-        final Copy copy = copy(key, wasCopied);
-        if (copy != null || wasCopied)
+        final T result = read(key, need, wasCopied, copier);
+        if (result != null || wasCopied)
         {
-            return copy;
+            return result;
         }
 
         initialCopy.await(name);
-        return copy(key, true);
+        return read(key, need, true, copier);
     }
 
-    private Copy copy(final String key, final boolean provesAbsence)
+    /** Returns the result of the copier if the key has a value, and otherwise null. */
+    private <T> T read(
+        final String key, final Need need, final boolean provesAbsence, final Function<ClientTable, T> copier)
     {
         if (!isValidKey(key))
         {
             return null;
         }
 
-        final DirectBuffer keyBytes = new UnsafeBuffer(key.getBytes(StandardCharsets.UTF_8));
-        return read(reader ->
-        {
-            final int length = reader.table().get(keyBytes, 0, keyBytes.capacity(), reader.buffer(), 0, provesAbsence);
-            final EntryHeader header = reader.table().header();
-            return length == SharedTable.NO_VALUE ? null : new Copy(
-                reader.table().lastRead(), Encoding.copy(reader.buffer(), 0, length), header.nodeId(),
-                header.writtenAtUs(), header.expiresAtUs(), header.isEphemeral());
-        });
-    }
-
-    private <T> T read(final Function<Reader, T> query)
-    {
+        final byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
         final Reader reader = cache.acquire(name);
         try
         {
-            final T result = query.apply(reader);
+            reader.key().wrap(keyBytes);
+            final int length = reader.table().find(reader.key(), 0, keyBytes.length, need, provesAbsence);
+            final T result = length == SharedTable.NO_VALUE ? null : copier.apply(reader.table());
             cache.release(reader);
             return result;
         }
         finally
         {
             client.requireNotClosed(); // The node's exception replaces the exception of its closed client.
+        }
+    }
+
+    private <T> T query(final Function<ClientTable, T> query)
+    {
+        final Reader reader = cache.acquire(name);
+        try
+        {
+            final T result = query.apply(reader.table());
+            cache.release(reader);
+            return result;
+        }
+        finally
+        {
+            client.requireNotClosed();
         }
     }
 }

@@ -12,7 +12,6 @@ import io.hearsay.Change;
 import io.hearsay.Subscription;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.client.table.TableFeed;
-import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.table.TableWatcher;
 import io.hearsay.internal.core.table.WatchEvent;
 import io.hearsay.internal.node.callback.Registrations;
@@ -93,7 +92,7 @@ public final class Watchers
 
         if (feed == null)
         {
-            feed = client.tables().open(TableLimits.RESERVED_PREFIX).feed();
+            feed = client.tables().feed();
         }
         for (Consumer<TableFeed> command = commands.poll(); command != null; command = commands.poll())
         {
@@ -133,9 +132,9 @@ public final class Watchers
     /** Releases the listeners of a closed node. */
     public void clear()
     {
-        if (feed != null)
+        if (client.isStarted())
         {
-            feed.unwatchAll();
+            client.tables().feed().unwatchAll();
         }
         commands.clear();
         active.clear();

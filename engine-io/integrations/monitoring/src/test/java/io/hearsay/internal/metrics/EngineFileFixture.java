@@ -79,7 +79,7 @@ final class EngineFileFixture implements AutoCloseable
     {
         final byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
         counters.tableRows().assign(slot, new UnsafeBuffer(bytes), 0, bytes.length);
-        counters.tableRows().add(slot, keyCount, length, writeCount);
+        counters.tableRows().add(slot, keyCount, 0, length, writeCount);
     }
 
     @Override
