@@ -81,6 +81,7 @@ final class KnownMember
     private boolean isOnlyRecovered;
     private boolean isCounted;
     private boolean isReachedByOthers;
+    private boolean hasEnded;
     private NodeState observedState = NodeState.NONE;
 
     /** The latest time at which discovery listed the member's address. */
@@ -403,6 +404,17 @@ final class KnownMember
     void isReachedByOthers(final boolean value)
     {
         isReachedByOthers = value;
+    }
+
+    /** Returns true if the member's row shows that it has exited or departed. */
+    boolean hasEnded()
+    {
+        return hasEnded;
+    }
+
+    void hasEnded(final boolean value)
+    {
+        hasEnded = value;
     }
 
     /** Returns the state that the member's row shows if its record has none. */

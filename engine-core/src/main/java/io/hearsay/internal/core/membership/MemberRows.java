@@ -30,7 +30,8 @@ import io.hearsay.internal.core.wire.MemberEntry;
  */
 final class MemberRows
 {
-    private static final Set<String> LOCAL_ATTRIBUTES = Set.of(MemberEntry.SERIAL, MemberEntry.REACHED_BY_OTHERS);
+    private static final Set<String> LOCAL_ATTRIBUTES =
+        Set.of(MemberEntry.SERIAL, MemberEntry.REACHED_BY_OTHERS, MemberEntry.ENDED);
 
     private final CycleClock clock;
     private final Conditions conditions;
@@ -76,6 +77,10 @@ final class MemberRows
             {
                 attributes.put(MemberEntry.REACHED_BY_OTHERS, "true");
             }
+            if (member.hasEnded())
+            {
+                attributes.put(MemberEntry.ENDED, "true");
+            }
             if (member.entry().get(MemberEntry.STATE).isEmpty() && member.observedState() != NodeState.NONE)
             {
                 attributes.put(MemberEntry.STATE, member.observedState().label());
@@ -114,6 +119,17 @@ final class MemberRows
         }
     }
 
+    private void observeEnd(final KnownMember member)
+    {
+        final Peer peer = peers.find(member.id());
+        final boolean hasEnded = peer == null ? member.hasEnded() : peer.hasExited() || peer.hasDeparted();
+        if (hasEnded != member.hasEnded())
+        {
+            member.hasEnded(hasEnded);
+            onDescriptionChanged(member);
+        }
+    }
+
     /** Makes a member's row show its state, or frees the row if the member is no longer of interest. */
     void write(final KnownMember member)
     {
@@ -131,6 +147,7 @@ final class MemberRows
 
         onSerial(member, security.serial(member.id()));
         observeState(member);
+        observeEnd(member);
         if (isUndecided(member) || member.row() == CounterTable.NO_ROW && !allocate(member))
         {
             return;

@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.status;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
@@ -22,6 +23,7 @@ import io.hearsay.internal.core.spi.Warning;
 public final class LagReporter
 {
     private static final long MAX_INTERVAL_NS = 250 * CycleClock.MS_NS;
+    private static final int AGES_PER_TIMEOUT = 64;
 
     private final CycleClock clock;
     private final EngineCounters counters;
@@ -32,6 +34,8 @@ public final class LagReporter
     private final LongPredicate isStillLagging = this::isLagging;
     private final long maxLagNs;
     private final long renewalIntervalNs;
+    private final long ageUnitNs;
+    private final int[] peerCountByAge = new int[AGES_PER_TIMEOUT];
     private long behindNs;
     private long reportDueNs;
     private long renewalDueNs;
@@ -58,6 +62,7 @@ public final class LagReporter
         final long peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
         final long leaseNs = (maxLagNs == 0 ? peerTimeoutNs : Math.min(maxLagNs, peerTimeoutNs)) / 2;
         renewalIntervalNs = leaseNs / EngineField.UPDATES_PER_LEASE;
+        ageUnitNs = peerTimeoutNs / AGES_PER_TIMEOUT;
         counters.set(EngineField.MAX_LAG, maxLagNs);
         counters.set(EngineField.CACHE_LEASE, leaseNs);
     }
@@ -86,6 +91,34 @@ public final class LagReporter
         if (clock.receiveDelayNs() == 0 && counters.get(EngineField.ROUND_TRIP_DELAY) == 0)
         {
             counters.set(EngineField.CURRENT_AT, clock.nowMs());
+            reportQuorum();
+        }
+    }
+
+    /** Unlike the verdicts of the failure detector, the reported time shows a partition before any member reacts. */
+    private void reportQuorum()
+    {
+        Arrays.fill(peerCountByAge, 0);
+        final ArrayList<Peer> members = peers.ring().all();
+        for (int i = 0; i < members.size(); i++)
+        {
+            final long age = Math.max(0, Math.ceilDiv(clock.nowNs() - members.get(i).aliveNs(), ageUnitNs));
+            if (age < AGES_PER_TIMEOUT)
+            {
+                peerCountByAge[(int)age]++;
+            }
+        }
+
+        final long size = counters.get(EngineField.MEMBERS) + counters.get(EngineField.MISSING_MEMBERS);
+        long awaitedCount = Math.max(Math.ceilDiv(size, 2), counters.get(EngineField.REQUIRED_MEMBERS)) - 1;
+        for (int age = 0; age < AGES_PER_TIMEOUT; age++)
+        {
+            awaitedCount -= peerCountByAge[age];
+            if (awaitedCount <= 0)
+            {
+                counters.set(EngineField.QUORUM_AT, clock.nowMs() - age * ageUnitNs / CycleClock.MS_NS);
+                return;
+            }
         }
     }
 

@@ -84,6 +84,9 @@ public record MemberEntry(Map<String, String> attributes)
     /** Marks a failed member that others may still reach. It is not sent, but added to the list by each engine. */
     public static final String REACHED_BY_OTHERS = "reached-by-others";
 
+    /** Marks a member that has exited, or has itself announced its departure. Each engine adds it to its list. */
+    public static final String ENDED = "ended";
+
     /**
      * Is <code>none</code> if the member is a minimal implementation that does not replicate tables, and
      * <code>partial</code> while it is missing entries for which it had no space.

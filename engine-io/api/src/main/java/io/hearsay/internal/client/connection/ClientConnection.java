@@ -273,6 +273,28 @@ public final class ClientConnection implements Publication.Connection, AutoClose
         return link.doorbell().checkDisconnected();
     }
 
+    /** Returns false if the engine's process can end without {@link #checkEngineEnded()} showing it. */
+    public boolean noticesEngineEnd()
+    {
+        return handle.local() != null || link.doorbell().isAvailable();
+    }
+
+    /** Throws a <code>NotAuthorizedException</code> if the engine's rules forbid it to write tables. */
+    public void requireTableWrites()
+    {
+        if (enter())
+        {
+            try
+            {
+                rules.requireTableWrites();
+            }
+            finally
+            {
+                exit();
+            }
+        }
+    }
+
     /** Makes the engine reduce its receive window by the bytes that are queued beyond the normal capacity. */
     public void readAheadLength(final int length)
     {
