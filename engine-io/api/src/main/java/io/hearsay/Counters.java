@@ -11,8 +11,9 @@ import org.jspecify.annotations.NullMarked;
  * if (hits.add(user, 1) > 1_000) reject();
  * }</pre>
  * Each node counts locally, and sends its changed shares to the other members several times per second and when it
- * closes. A total therefore includes all additions through this node, and trails those of other nodes slightly. Windows
- * are aligned to the clock. All methods are thread-safe, and none blocks or waits for the network.
+ * closes. A total therefore includes all additions through this node, and trails those of other nodes slightly. Until
+ * the node has finished its initial sync, a total may omit the other nodes' shares. Windows are aligned to the clock.
+ * All methods are thread-safe, and none blocks or waits for the network.
  */
 @NullMarked
 public interface Counters
@@ -38,8 +39,11 @@ public interface Counters
      * @param delta the amount, which may be negative.
      * @return the cluster's total as this node knows it, including this addition.
      * @throws IllegalArgumentException if the key is too long, or contains an unpaired surrogate.
+     * @throws IllegalStateException if the node has not been started.
      * @throws NodeClosedException if the node is closed.
-     * @throws TableFullException if the key is new in this window, and the node has reached its limit of keys.
+     * @throws NotAuthorizedException if the node may not write tables.
+     * @throws TableFullException if the key is new in this window, and the cluster's counters have reached their limit
+     *     of a sixteenth of <code>hearsay.tableLength</code>. Nothing is added then.
      */
     long add(String key, long delta);
 
@@ -48,6 +52,7 @@ public interface Counters
      *
      * @param key the key.
      * @return the cluster's total as this node knows it, which is 0 for a key that has not been counted.
+     * @throws IllegalStateException if the node has not been started.
      * @throws NodeClosedException if the node is closed.
      */
     long get(String key);

@@ -254,6 +254,28 @@ public interface Hearsay extends AutoCloseable
     FileStore files(String name, Path directory);
 
     /**
+     * Creates a candidate for a role, which one candidate in the cluster holds at a time. The candidacy begins once the
+     * node is running, and lasts until the candidate or the node is closed.
+     *
+     * @param name the name, 1 to 200 bytes in UTF-8.
+     * @return a new candidate, even if this node already has one for the role.
+     * @throws IllegalArgumentException if the name is empty or too long.
+     * @throws NodeClosedException if the node is closed.
+     * @throws NotAuthorizedException if the node has started, and may not write tables.
+     */
+    Role role(String name);
+
+    /**
+     * Returns counters whose totals cover the whole cluster. All calls with the same name and window share the totals.
+     *
+     * @param name   the name, 1 to 200 bytes in UTF-8.
+     * @param window the time after which the totals restart from 0, from a second to a day in whole milliseconds.
+     * @return the counters.
+     * @throws IllegalArgumentException if the name or the window is invalid.
+     */
+    Counters counters(String name, Duration window);
+
+    /**
      * Adds a listener for the gaps of all topics, which are ranges of lost messages. It is not ordered relative to the
      * topics' listeners, so use {@link SubscriptionOptions#gapHandler} to reload state. The error handler also receives
      * a {@link GapException}, at most once per second for each {@link GapCause}.
