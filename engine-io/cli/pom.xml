@@ -15,6 +15,7 @@
     <properties>
         <hearsay.module>io.hearsay.cli</hearsay.module>
         <hearsay.internal.phase>package</hearsay.internal.phase>
+        <netty.version>4.2.21.Final</netty.version>
     </properties>
 
     <dependencies>
@@ -53,6 +54,18 @@
         <dependency>
             <groupId>org.bouncycastle</groupId>
             <artifactId>bcprov-jdk18on</artifactId>
+        </dependency>
+        <!-- The HTTP server of the gateway, which does not compress. -->
+        <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-codec-http</artifactId>
+            <version>${netty.version}</version>
+            <exclusions>
+                <exclusion>
+                    <groupId>io.netty</groupId>
+                    <artifactId>netty-codec-compression</artifactId>
+                </exclusion>
+            </exclusions>
         </dependency>
         <!-- Test scope only: in hearsay.jar it would silence the log of an application that uses the jar. -->
         <dependency>
@@ -146,7 +159,20 @@
                                         <exclude>module-info.class</exclude>
                                     </excludes>
                                 </filter>
+                                <filter>
+                                    <artifact>io.netty:*</artifact>
+                                    <includes>
+                                        <include>io/netty/**</include>
+                                    </includes>
+                                </filter>
                             </filters>
+                            <!-- A program that runs on hearsay.jar may bring another version of Netty. -->
+                            <relocations>
+                                <relocation>
+                                    <pattern>io.netty</pattern>
+                                    <shadedPattern>io.hearsay.internal.shaded.io.netty</shadedPattern>
+                                </relocation>
+                            </relocations>
                             <transformers>
                                 <transformer
                                     implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">

@@ -86,8 +86,7 @@ public record CertificateFiles(Path directory)
         final PublicParts own = readCertificates(chainFile());
         final PublicParts trusted = readCertificates(bundleFile());
         final List<X509Certificate> chain = ChainOrder.leafFirst(own.certificates());
-        final List<PemBlock> secret =
-            blocks(keyFile(), SecretFile.read(keyFile(), MAX_KEY_FILE_LENGTH, "private key file"));
+        final List<PemBlock> secret = readKeyBlocks();
         try
         {
             return new Contents(
@@ -98,6 +97,31 @@ public record CertificateFiles(Path directory)
         {
             secret.forEach(PemBlock::erase);
         }
+    }
+
+    /** Reads only the certificate chain, with the leaf first, for a server that does not verify its peers. */
+    public List<X509Certificate> readChain() throws IOException
+    {
+        return ChainOrder.leafFirst(readCertificates(chainFile()).certificates());
+    }
+
+    /** Reads only the private key, and checks that it belongs to a certificate. */
+    public PrivateKey readKey(final X509Certificate certificate) throws IOException
+    {
+        final List<PemBlock> secret = readKeyBlocks();
+        try
+        {
+            return findKey(secret, certificate);
+        }
+        finally
+        {
+            secret.forEach(PemBlock::erase);
+        }
+    }
+
+    private List<PemBlock> readKeyBlocks() throws IOException
+    {
+        return blocks(keyFile(), SecretFile.read(keyFile(), MAX_KEY_FILE_LENGTH, "private key file"));
     }
 
     /** Reads the CRL file, which is optional. It has any number of PEM blocks, or one CRL in DER. */
