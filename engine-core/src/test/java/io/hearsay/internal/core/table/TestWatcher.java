@@ -33,8 +33,13 @@ final class TestWatcher
 
     static ChangeFeed feed(final TestReplica replica)
     {
+        return feed(replica, Long.MAX_VALUE);
+    }
+
+    static ChangeFeed feed(final TestReplica replica, final long maxIndexLength)
+    {
         final ChangeFeed feed =
-            new ChangeFeed(() -> (replica.wallUs() - TestReplica.START_US) * 1_000, 7, 1 << 20);
+            new ChangeFeed(() -> (replica.wallUs() - TestReplica.START_US) * 1_000, 7, maxIndexLength);
         feed.attach(replica.table.newReader(), 0);
         return feed;
     }

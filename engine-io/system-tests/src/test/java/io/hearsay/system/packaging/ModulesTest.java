@@ -91,7 +91,8 @@ class ModulesTest
     @CsvSource({
         "topic, send|callback|message|lifecycle", "table, send|callback|message|lifecycle",
         "request, send|callback|message|lifecycle", "cache, send|callback|message|lifecycle",
-        "file, table|callback",
+        "file, table|callback", "role, table|send|callback|message|lifecycle",
+        "counter, table|send|callback|message|lifecycle",
         "send, callback|message|lifecycle", "callback, lifecycle", "message, message", "lifecycle, lifecycle"})
     void shouldKeepTheFeaturesOfANodeIndependent(final String feature, final String lower)
     {

@@ -7,34 +7,46 @@ import java.util.Map;
 import java.util.SortedMap;
 
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of a table's entries in the order of their keys. The <em>content</em> of an entry is either its encoded value
- * as a byte array that nothing may modify, or its decoded and immutable value. Not thread-safe.
+ * A copy of a table's entries in the order of their keys. An entry has either a decoded and immutable value, or encoded
+ * bytes that nothing may modify. Not thread-safe.
  * <p>
- * The references are stored in short arrays, because a garbage collector makes each store into a huge array expensive.
+ * The references are stored in short arrays, because the garbage collector makes each store into a huge array
+ * expensive. The arrays have exact types, because a cast would cost a cache miss for each key and value.
  */
 @NullMarked
-final class EntryCopy
+final class EntryCopy<V>
 {
-    /** The content of a key that a pending write removes. */
-    static final Object REMOVED = new Object();
+    /** The bytes of a write that removes its key, which are compared by identity. */
+    static final byte[] REMOVED = new byte[0];
 
-    private static final int MIN_CHUNK_LENGTH = 32;
-    private static final int MAX_CHUNK_LENGTH = 4_096;
+    private static final int MIN_CHUNK_LENGTH = 16;
+    private static final int MAX_CHUNK_LENGTH = 2_048;
 
-    /** Keys and contents alternate. Every chunk is full, except for the last. */
-    private final List<Object[]> chunks = new ArrayList<>();
-    private Object[] last = new Object[0];
+    /** Every chunk is full, except for the last. */
+    private final List<Chunk> chunks = new ArrayList<>();
+    private Chunk last = Chunk.EMPTY;
     private int lastLength;
     private int size;
+
+    private record Chunk(String[] keys, @Nullable Object[] values, byte[][] bytes)
+    {
+        static final Chunk EMPTY = new Chunk(0);
+
+        Chunk(final int length)
+        {
+            this(new String[length], new Object[length], new byte[length][]);
+        }
+    }
 
     /** A position in the copy, which starts before the first entry. */
     final class Cursor
     {
-        private Object[] chunk = new Object[0];
+        private Chunk chunk = Chunk.EMPTY;
         private int chunkIndex;
-        private int index;
+        private int index = -1;
         private int remaining = size;
 
         boolean hasNext()
@@ -45,19 +57,25 @@ final class EntryCopy
         /** Moves to the next entry, which must exist, and returns its key. */
         String next()
         {
-            if (index == chunk.length)
+            if (++index == chunk.keys.length)
             {
                 chunk = chunks.get(chunkIndex++);
                 index = 0;
             }
             remaining--;
-            index += 2;
-            return (String)chunk[index - 2];
+            return chunk.keys[index];
         }
 
-        Object content()
+        @SuppressWarnings("unchecked")
+        @Nullable V value()
         {
-            return chunk[index - 1];
+            return (V)chunk.values[index];
+        }
+
+        /** Returns the encoded value if there is no decoded one. */
+        byte @Nullable [] bytes()
+        {
+            return chunk.bytes[index];
         }
     }
 
@@ -72,31 +90,38 @@ final class EntryCopy
     }
 
     /** Appends an entry, whose key must follow all others. */
-    void add(final String key, final Object content)
+    void add(final String key, final @Nullable V value, final byte @Nullable [] bytes)
     {
-        if (lastLength == last.length)
+        if (lastLength == last.keys.length)
         {
-            last = new Object[Math.clamp(4L * last.length, MIN_CHUNK_LENGTH, MAX_CHUNK_LENGTH)];
+            last = new Chunk(Math.clamp(4L * lastLength, MIN_CHUNK_LENGTH, MAX_CHUNK_LENGTH));
             lastLength = 0;
             chunks.add(last);
         }
-        last[lastLength] = key;
-        last[lastLength + 1] = content;
-        lastLength += 2;
+        last.keys[lastLength] = key;
+        if (value != null)
+        {
+            last.values[lastLength] = value;
+        }
+        else if (bytes != null)
+        {
+            last.bytes[lastLength] = bytes;
+        }
+        lastLength++;
         size++;
     }
 
-    /** Returns a copy in which the given writes have been applied. A write of {@link #REMOVED} is a removal. */
-    EntryCopy with(final SortedMap<String, Object> writes)
+    /** Returns a copy in which the given writes have been applied. */
+    EntryCopy<V> with(final SortedMap<String, byte[]> writes)
     {
         if (writes.isEmpty())
         {
             return this;
         }
 
-        final EntryCopy merged = new EntryCopy();
-        final Iterator<Map.Entry<String, Object>> remaining = writes.entrySet().iterator();
-        Map.Entry<String, Object> write = remaining.next();
+        final EntryCopy<V> merged = new EntryCopy<>();
+        final Iterator<Map.Entry<String, byte[]>> remaining = writes.entrySet().iterator();
+        Map.Entry<String, byte[]> write = remaining.next();
         for (final Cursor stored = cursor(); stored.hasNext();)
         {
             final String key = stored.next();
@@ -109,7 +134,7 @@ final class EntryCopy
             }
             if (!isReplaced)
             {
-                merged.add(key, stored.content());
+                merged.add(key, stored.value(), stored.bytes());
             }
         }
         if (write != null)
@@ -120,11 +145,11 @@ final class EntryCopy
         return merged;
     }
 
-    private void apply(final Map.Entry<String, Object> write)
+    private void apply(final Map.Entry<String, byte[]> write)
     {
         if (write.getValue() != REMOVED)
         {
-            add(write.getKey(), write.getValue());
+            add(write.getKey(), null, write.getValue());
         }
     }
 }

@@ -122,13 +122,6 @@ public final class TableCache
             length = ENTRY_OVERHEAD + 2 * key.length() + valueLength;
         }
 
-        /** Returns the {@linkplain EntryCopy content}, or null after the eviction. */
-        Object content()
-        {
-            final V decoded = value;
-            return decoded == null ? bytes : decoded;
-        }
-
         boolean isCurrent(final long currentGeneration)
         {
             if (generation == currentGeneration && currentGeneration != NodeClient.NO_GENERATION)

@@ -226,7 +226,7 @@ final class TableMap<V> extends AbstractMap<String, V>
     /** Copies the entries whose keys have a prefix. Skips those that cannot be decoded. */
     Map<String, V> copy(final byte[] keyPrefix)
     {
-        final EntryCopy copy = reads.copy(keyPrefix, true);
+        final EntryCopy<V> copy = reads.copy(keyPrefix, true);
         final Map<String, V> entries = LinkedHashMap.newLinkedHashMap(copy.size());
         new EntryIterator(copy).forEachRemaining(entry -> entries.put(entry.getKey(), entry.getValue()));
         return entries;
@@ -235,11 +235,11 @@ final class TableMap<V> extends AbstractMap<String, V>
     /** Decodes a copy lazily, and skips the values that cannot be decoded. */
     private abstract class DecodingIterator<E> implements Iterator<E>
     {
-        private final EntryCopy.Cursor cursor;
+        private final EntryCopy<V>.Cursor cursor;
         private String key;
         private V value;
 
-        DecodingIterator(final EntryCopy copy)
+        DecodingIterator(final EntryCopy<V> copy)
         {
             cursor = copy.cursor();
         }
@@ -252,7 +252,11 @@ final class TableMap<V> extends AbstractMap<String, V>
             while (value == null && cursor.hasNext())
             {
                 key = cursor.next();
-                value = tryDecode(key, cursor.content());
+                value = cursor.value();
+                if (value == null)
+                {
+                    value = tryDecode(key, cursor.bytes());
+                }
             }
             return value != null;
         }
@@ -278,7 +282,7 @@ final class TableMap<V> extends AbstractMap<String, V>
 
     private final class EntryIterator extends DecodingIterator<Entry<String, V>>
     {
-        EntryIterator(final EntryCopy copy)
+        EntryIterator(final EntryCopy<V> copy)
         {
             super(copy);
         }
@@ -291,11 +295,11 @@ final class TableMap<V> extends AbstractMap<String, V>
     }
 
     /** Returns null and notifies the error handler if the value cannot be decoded. */
-    private V tryDecode(final String key, final Object content)
+    private V tryDecode(final String key, final byte[] bytes)
     {
         try
         {
-            return reads.decode(key, content);
+            return reads.decode(key, bytes);
         }
         catch (final CodecException ex)
         {
@@ -376,7 +380,7 @@ final class TableMap<V> extends AbstractMap<String, V>
         @Override
         public Iterator<String> iterator()
         {
-            final EntryCopy.Cursor keys = reads.copy(ALL_KEYS, false).cursor();
+            final EntryCopy<V>.Cursor keys = reads.copy(ALL_KEYS, false).cursor();
             return new Iterator<>()
             {
                 private String lastKey;

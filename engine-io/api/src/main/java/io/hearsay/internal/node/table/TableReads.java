@@ -56,11 +56,6 @@ final class TableReads<V>
         }
     }
 
-    /** The content that was read, and its place in the cache, which is null if the cache was busy. */
-    private record Admitted<V>(Object content, Cached<V> cached)
-    {
-    }
-
     private record Entry<V>(
         String key, V value, long nodeId, Instant writtenAt, Instant expiresAt, boolean isEphemeral)
         implements TableEntry<V>
@@ -101,22 +96,44 @@ final class TableReads<V>
     V get(final String key)
     {
         final Cached<V> cached = values.get(key);
-        final Object content = cached != null && cached.isCurrent(client.tableGeneration()) ? cached.content() : null;
-        if (content != null)
+        if (cached != null && cached.isCurrent(client.tableGeneration()))
         {
-            return decode(key, content, cached);
+            final V value = cached.value;
+            if (value != null)
+            {
+                return value;
+            }
+            final byte[] bytes = cached.bytes;
+            if (bytes != null)
+            {
+                return decode(key, bytes, cached);
+            }
+        }
+        return load(key, cached);
+    }
+
+    private V load(final String key, final Cached<V> outdated)
+    {
+        if (outdated != null || cache.admits())
+        {
+            final Cached<V> fresh = readOrAwait(key, Need.VALUE_AND_STAMP, table -> newCached(key, table, outdated));
+            if (fresh == null)
+            {
+                return null;
+            }
+
+            final V value = fresh.value;
+            final byte[] bytes = fresh.bytes;
+            cache.offer(fresh);
+            return value != null ? value : decode(key, bytes, fresh);
+        }
+        if (isText)
+        {
+            return readOrAwait(key, Need.VALUE, this::text);
         }
 
-        final boolean isAdmitted = cached != null || cache.admits();
-        if (isAdmitted)
-        {
-            final Object loaded = readOrAwait(key, Need.VALUE_AND_STAMP, table -> admit(key, table, cached).content);
-            return loaded == null ? null : decode(key, loaded);
-        }
-
-        // No other reader has these bytes, so the codec can keep them.
-        final Object loaded = readOrAwait(key, Need.VALUE, table -> isText ? text(table) : bytes(table));
-        return loaded instanceof byte[] bytes ? encoding.decode(bytes, new Source(key)) : cast(loaded);
+        final byte[] bytes = bytes(key);
+        return bytes == null ? null : encoding.decode(bytes, new Source(key));
     }
 
     boolean contains(final String key)
@@ -128,7 +145,7 @@ final class TableReads<V>
         }
         if (cached != null || cache.admits())
         {
-            return readOrAwait(key, Need.VALUE_AND_STAMP, table -> admit(key, table, cached)) != null;
+            return readOrAwait(key, Need.VALUE_AND_STAMP, table -> cache.offer(newCached(key, table, cached))) != null;
         }
         return readOrAwait(key, Need.PRESENCE, table -> Boolean.TRUE) != null;
     }
@@ -177,22 +194,14 @@ final class TableReads<V>
     }
 
     /** Copies the entries with a prefix, so that no application code runs while shared memory is in use. */
-    EntryCopy copy(final byte[] keyPrefix, final boolean includesValues)
+    EntryCopy<V> copy(final byte[] keyPrefix, final boolean includesValues)
     {
         initialCopy.await(name);
-        final SortedMap<String, Object> writes = new TreeMap<>();
-        final ChangeHandler handler = (buffer, keyOffset, keyLength, valueOffset, valueLength) ->
-        {
-            final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
-            if (valueLength == ChangeHandler.REMOVED)
-            {
-                writes.put(key, EntryCopy.REMOVED);
-            }
-            else
-            {
-                writes.put(key, includesValues ? Encoding.copy(buffer, valueOffset, valueLength) : key);
-            }
-        };
+        final SortedMap<String, byte[]> writes = new TreeMap<>();
+        final ChangeHandler handler = (buffer, keyOffset, keyLength, valueOffset, valueLength) -> writes.put(
+            buffer.getStringWithoutLengthUtf8(keyOffset, keyLength),
+            valueLength == ChangeHandler.REMOVED ?
+                EntryCopy.REMOVED : Encoding.copy(buffer, valueOffset, includesValues ? valueLength : 0));
         return query(table ->
         {
             final Collector collector = new Collector(includesValues);
@@ -202,14 +211,14 @@ final class TableReads<V>
             }
             writes.clear();
             table.scan(keyPrefix, handler);
-            return new EntryCopy().with(writes);
+            return new EntryCopy<V>().with(writes);
         });
     }
 
     /** Copies the stored entries. It runs while the feed is locked, so no change can overtake an attachment. */
     private final class Collector implements SortedKeys.Visitor
     {
-        private final EntryCopy copy = new EntryCopy();
+        private final EntryCopy<V> copy = new EntryCopy<>();
         private final boolean includesValues;
         private Reader reader;
 
@@ -219,17 +228,12 @@ final class TableReads<V>
         }
 
         @Override
+        @SuppressWarnings("unchecked") // The section determines the type of the value.
         public Object onKey(final byte[] bytes, final int offset, final int length, final Object attachment)
         {
-            if (attachment instanceof Cached<?> cached && cached.section == section)
+            if (attachment instanceof Cached<?> cached && cached.section == section && add((Cached<V>)cached))
             {
-                final String key = cached.key;
-                final Object content = cached.content();
-                if (key != null && content != null)
-                {
-                    copy.add(key, content);
-                    return attachment;
-                }
+                return attachment;
             }
 
             final String key = new String(bytes, offset, length, StandardCharsets.UTF_8);
@@ -237,8 +241,21 @@ final class TableReads<V>
             {
                 return load(key, bytes, offset, length);
             }
-            copy.add(key, key);
+            copy.add(key, null, null);
             return attachment;
+        }
+
+        /** Returns false if the value has been evicted. */
+        private boolean add(final Cached<V> cached)
+        {
+            final V value = cached.value;
+            final byte[] bytes = cached.bytes;
+            final String key = cached.key; // The eviction clears the key first.
+            if (key != null)
+            {
+                copy.add(key, value, bytes);
+            }
+            return key != null;
         }
 
         private Cached<V> load(final String key, final byte[] bytes, final int offset, final int length)
@@ -246,11 +263,8 @@ final class TableReads<V>
             // Bytes that are not UTF-8 share their string with another key, and must not share its cached value.
             final boolean isCacheable = key.indexOf(REPLACEMENT_CHARACTER) < 0;
             final Cached<V> cached = isCacheable ? values.get(key) : null;
-            final Object content =
-                cached != null && cached.isCurrent(client.tableGeneration()) ? cached.content() : null;
-            if (content != null)
+            if (cached != null && cached.isCurrent(client.tableGeneration()) && add(cached))
             {
-                copy.add(key, content);
                 return cached;
             }
 
@@ -268,30 +282,24 @@ final class TableReads<V>
             }
             if (!isAdmitted)
             {
-                copy.add(key, isText ? text(table) : bytes(table));
+                copy.add(key, isText ? text(table) : null, isText ? null : bytes(table));
                 return null;
             }
 
-            final Admitted<V> admitted = admit(key, table, cached);
-            copy.add(key, admitted.content);
-            return table.foundStamp() == ReadStamp.NEVER_CURRENT ? null : admitted.cached;
+            final Cached<V> fresh = newCached(key, table, cached);
+            add(fresh);
+            return cache.offer(fresh) && table.foundStamp() != ReadStamp.NEVER_CURRENT ? fresh : null;
         }
     }
 
-    /** Returns the value for the {@linkplain EntryCopy content} of an entry. */
-    V decode(final String key, final Object content)
+    /** Decodes a value, unless the cache has the value for the same bytes. Does not modify the bytes. */
+    V decode(final String key, final byte[] bytes)
     {
-        return decode(key, content, content instanceof byte[] && hasImmutableValues ? values.get(key) : null);
+        return decode(key, bytes, hasImmutableValues ? values.get(key) : null);
     }
 
-    /** Decodes bytes, unless the cached value is for the same bytes. */
-    private V decode(final String key, final Object content, final Cached<V> cached)
+    private V decode(final String key, final byte[] bytes, final Cached<V> cached)
     {
-        if (!(content instanceof byte[] bytes))
-        {
-            return cast(content);
-        }
-
         final boolean isSame = hasImmutableValues && cached != null && Arrays.equals(cached.bytes, bytes);
         final V known = isSame ? cached.value : null;
         if (known != null)
@@ -300,41 +308,28 @@ final class TableReads<V>
         }
 
         final V value = encoding.decode(encoding.protect(bytes), new Source(key));
-        if (isSame && !(value instanceof byte[])) // Such a value would look like an encoded one.
+        if (isSame)
         {
             cached.value = value;
         }
         return value;
     }
 
-    @SuppressWarnings("unchecked")
-    private V cast(final Object decoded)
+    /** Prepares the value that a table has just found for the cache. */
+    private Cached<V> newCached(final String key, final ClientTable table, final Cached<V> outdated)
     {
-        return (V)decoded;
-    }
-
-    /** Offers the value that a table has just found to the cache. */
-    private Admitted<V> admit(final String key, final ClientTable table, final Cached<V> outdated)
-    {
-        final Cached<V> fresh;
+        final int length = table.foundLength();
         if (isText)
         {
-            final String text = text(table);
-            final int length = table.foundLength();
-            fresh = new Cached<>(
-                section, key, table.foundStamp(), null, cast(text), text.length() == length ? length : 2 * length);
-        }
-        else
-        {
-            // A decoded value is assumed to be twice as long as its encoding.
-            final byte[] bytes = bytes(table);
-            final V value = outdated != null && Arrays.equals(outdated.bytes, bytes) ? outdated.value : null;
-            fresh = new Cached<>(
-                section, key, table.foundStamp(), bytes, value, (hasImmutableValues ? 3 : 1) * bytes.length);
+            final V text = text(table);
+            final boolean isAscii = ((String)text).length() == length;
+            return new Cached<>(section, key, table.foundStamp(), null, text, isAscii ? length : 2 * length);
         }
 
-        final Object content = fresh.content();
-        return new Admitted<>(content, cache.offer(fresh) ? fresh : null);
+        // A decoded value is assumed to be twice as long as its encoding.
+        final byte[] bytes = bytes(table);
+        final V value = outdated != null && Arrays.equals(outdated.bytes, bytes) ? outdated.value : null;
+        return new Cached<>(section, key, table.foundStamp(), bytes, value, hasImmutableValues ? 3 * length : length);
     }
 
     private static byte[] bytes(final ClientTable table)
@@ -343,10 +338,11 @@ final class TableReads<V>
         return Arrays.copyOfRange(table.foundEntry().byteArray(), offset, offset + table.foundLength());
     }
 
-    private static String text(final ClientTable table)
+    @SuppressWarnings("unchecked") // The caller has checked that the codec is that of text.
+    private V text(final ClientTable table)
     {
         final int offset = EntryFlyweight.valueOffset(table.foundEntry(), 0);
-        return new String(table.foundEntry().byteArray(), offset, table.foundLength(), StandardCharsets.UTF_8);
+        return (V)new String(table.foundEntry().byteArray(), offset, table.foundLength(), StandardCharsets.UTF_8);
     }
 
     private <T> T readOrAwait(final String key, final Need need, final Function<ClientTable, T> copier)
