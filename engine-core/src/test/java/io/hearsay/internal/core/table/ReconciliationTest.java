@@ -2,6 +2,7 @@ package io.hearsay.internal.core.table;
 
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.testing.Seeded;
@@ -66,6 +67,22 @@ class ReconciliationTest
 
         assertNull(b.get("key"));
         assertNull(a.get("key"));
+    }
+
+    @Test
+    void shouldCopyEveryKeyAlthoughWritesOutpaceTheScan()
+    {
+        final SplittableRandom random = new SplittableRandom(1);
+        IntStream.range(0, 200).forEach(i -> a.put("key-" + i, "v"));
+        final TestReplica.Session session = new TestReplica.Session(b, a);
+        for (int step = 0; !session.step(1); step++)
+        {
+            assertTrue(step < 20_000, "The scan keeps following the writes.");
+            a.pass(1);
+            random.ints(3, 0, 200).forEach(i -> a.put("key-" + i, "w"));
+        }
+
+        assertEquals(a.values().keySet(), b.values().keySet());
     }
 
     @Test

@@ -34,7 +34,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class HearsayCommand implements Runnable, ProcessContext.Owner
 {
     private static final List<Class<?>> SUBCOMMANDS = List.of(
-        NodeCommand.class, KeygenCommand.class, KeysCommand.class,
+        NodeCommand.class, GatewayCommand.class, KeygenCommand.class, KeysCommand.class,
         PublishCommand.class, SendCommand.class, TailCommand.class, TopicsCommand.class, TableCommand.class,
         MembersCommand.class, StatCommand.class, RowCommand.Peers.class, RowCommand.Origins.class,
         RowCommand.Clients.class, LatencyCommand.class, ErrorsCommand.class, MetricsCommand.class,

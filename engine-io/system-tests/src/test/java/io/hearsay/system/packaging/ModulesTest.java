@@ -45,7 +45,7 @@ class ModulesTest
         new Layer(API, internal("metrics"), "io.prometheus.."),
         new Layer(API, "io.hearsay.aeron " + internal("aeron"), "io.aeron.."),
         new Layer(API, "io.hearsay.test " + internal("sim"), internal("simnet")),
-        new Layer(API, internal("cli"), internal("metrics"), "picocli..", "io.netty..", "javax.net.."),
+        new Layer(API, internal("cli"), internal("metrics"), "picocli..", "io.netty.."),
         new Layer(CACHE, "io.hearsay.hibernate " + internal("hibernate"), "org.hibernate..", "jakarta.."),
         new Layer(
             CACHE, "io.hearsay.spring " + internal("spring"), internal("metrics"), "org.springframework..",

@@ -9,6 +9,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.MergeResult;
+import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
@@ -45,6 +46,54 @@ class TableComparisonScenarioTest
 
         assertEquals(0, cluster.since(CounterDescriptor.TABLE_SYNCS));
         cluster.assertNoErrors();
+    }
+
+    @Test
+    void shouldStartNoSessionForABacklog()
+    {
+        cluster.link(SimulatedLink.LAN.withBandwidth(2_000_000, 256 * 1024));
+        start(2_000, 1);
+
+        flood(6_000);
+        cluster.run(15 * SECOND_NS);
+
+        assertEquals(TableClient.values(cluster.node(0)), TableClient.values(cluster.node(2)));
+        assertEquals(0, cluster.since(CounterDescriptor.TABLE_SYNCS));
+    }
+
+    @Test
+    void shouldRepairMissedWritesDespiteABacklog()
+    {
+        cluster.link(SimulatedLink.LAN.withBandwidth(2_000_000, 256 * 1024));
+        start(2_000, 1);
+        flood(2_000);
+        inject(0, "missed", 0, 1);
+        inject(1, "missed", 0, 1);
+
+        for (int i = 0; !TableClient.values(cluster.node(2)).containsKey("missed"); i++)
+        {
+            assertTrue(i < 15, "The write was not repaired within 15 s.");
+            flood(1_000);
+        }
+    }
+
+    @Test
+    void shouldSizeTheStoreOfANewNodeBeforeTheEntriesArrive()
+    {
+        start(0, 1);
+        for (int i = 0; i < 1_000; i++)
+        {
+            assertTrue(clients.get(0).put("key " + i, "v".repeat(4_000)));
+            cluster.run(MS_NS);
+        }
+        cluster.link(SimulatedLink.LAN.withBandwidth(8_000_000, 256 * 1024));
+        final TableReplica table = cluster.add().agent().state().table;
+        cluster.discoverAll();
+
+        cluster.run(SECOND_NS);
+
+        assertTrue(table.valueCount() < 500);
+        assertTrue(table.allocatedLength() > 4_000_000);
     }
 
     @Tag("long")
@@ -176,6 +225,16 @@ class TableComparisonScenarioTest
         {
             assertTrue(cluster.network().nowNs() - startNs < maxMs * MS_NS, "The repair took over " + maxMs + " ms.");
             write(50, 1_000, true);
+        }
+    }
+
+    /** Overwrites keys as fast as the publisher accepts them, which is faster than the links deliver them. */
+    private void flood(final int durationMs)
+    {
+        for (int ms = 0; ms < durationMs; ms++)
+        {
+            clients.get(0).put("key " + random.nextInt(keyCount), "v".repeat(300) + ms);
+            cluster.run(MS_NS);
         }
     }
 
