@@ -42,7 +42,7 @@ final class JournalMaintenance implements Agent
     private boolean hasWritten;
     private long retryNs;
     private long syncNs;
-    private long stateNs;
+    private long offersNs;
     private long housekeepingNs;
     private boolean isOutOfMemory;
     private long memoryRetryNs;
@@ -81,7 +81,7 @@ final class JournalMaintenance implements Agent
         this.positions = positions;
         retryNs = nowNs();
         syncNs = retryNs;
-        stateNs = retryNs;
+        offersNs = retryNs;
         housekeepingNs = retryNs;
     }
 
@@ -287,25 +287,14 @@ final class JournalMaintenance implements Agent
         }
     }
 
+    /** A new durable subscription waits for its position, and the node limits how often the positions change. */
     private int storeState(final long nowNs) throws IOException
     {
-        if (nowNs - stateNs < 0)
+        int count = positions.flush() ? 1 : 0;
+        if (nowNs - offersNs >= 0 && offers.flush())
         {
-            return 0;
-        }
-
-        int count = 0;
-        if (positions.flush())
-        {
+            offersNs = nowNs + IDLE_INTERVAL_NS;
             count++;
-        }
-        if (offers.flush())
-        {
-            count++;
-        }
-        if (count > 0)
-        {
-            stateNs = nowNs + IDLE_INTERVAL_NS;
         }
         return count;
     }

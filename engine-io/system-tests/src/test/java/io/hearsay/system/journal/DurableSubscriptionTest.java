@@ -400,6 +400,23 @@ class DurableSubscriptionTest extends SimulatedFixture
         assertEquals(range(0, 10), numbers());
     }
 
+    @Test
+    void shouldStartEachNewSubscriptionWithoutWaitingForTheNextPeriodicStore()
+    {
+        startReady(created -> {});
+
+        for (int i = 1; i <= 3; i++)
+        {
+            final String topic = TOPIC + i;
+            node.topic(topic).subscribe(this::process, DURABLE);
+            node.topic(topic).publish("" + i);
+            simulation.run(ofMillis(50));
+
+            assertEquals(range(1, i + 1), numbers());
+        }
+        node.close();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldKeepAPositionWithoutAListener(final boolean subscribesAfterStart)
