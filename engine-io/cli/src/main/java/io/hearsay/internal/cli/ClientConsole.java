@@ -3,7 +3,6 @@ package io.hearsay.internal.cli;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.CloseReason;
@@ -56,7 +55,7 @@ final class ClientConsole
     int runNode(final GossipClient client, final MessageHandler printer, final LinePublisher publisher)
     {
         publisher.start();
-        final boolean isConnected = poll(client, printer, UNLIMITED, () -> false, true);
+        final boolean isConnected = poll(client, printer, UNLIMITED, null, true);
         publisher.stop();
         return isConnected ? 0 : fail(disconnectReason(client));
     }
@@ -64,7 +63,7 @@ final class ClientConsole
     /** Prints up to <code>count</code> messages, which may be {@link #UNLIMITED}, and returns the exit code. */
     int print(final GossipClient client, final MessageHandler printer, final long count)
     {
-        final boolean isConnected = poll(client, printer, count, () -> false, false);
+        final boolean isConnected = poll(client, printer, count, null, false);
         if (!isConnected)
         {
             report(disconnectReason(client));
@@ -86,7 +85,7 @@ final class ClientConsole
     int publish(final GossipClient client, final LinePublisher publisher)
     {
         final MessageHandler noHandler = (payload, offset, length, header) -> {};
-        poll(client, noHandler, UNLIMITED, () -> publisher.isDone(), false);
+        poll(client, noHandler, UNLIMITED, publisher, false);
         final boolean isComplete = publisher.isDone() && !publisher.hasFailed();
         publisher.stop();
         if (publisher.dropped() > 0)
@@ -155,17 +154,19 @@ final class ClientConsole
     /**
      * Polls the client for messages until the CLI command is finished. Returns false if the connection to the engine
      * was lost.
+     *
+     * @param awaited the publisher whose end finishes a command that expects no messages, or null.
      */
     private boolean poll(
         final GossipClient client,
         final MessageHandler handler,
         final long count,
-        final BooleanSupplier isDone,
+        final LinePublisher awaited,
         final boolean waitsForEngine)
     {
         long remaining = count;
         boolean isReplaying = client.isReplaying();
-        while (remaining > 0 && !isStopped && !isDone.getAsBoolean())
+        while (remaining > 0 && !isStopped && (awaited == null || !awaited.isDone()))
         {
             // Check whether the client is closed before polling, not after. This order guarantees a final poll after
             // the client closes, so that its last messages are printed.
@@ -188,7 +189,11 @@ final class ClientConsole
             {
                 return false;
             }
-            if (polled == 0)
+            if (polled == 0 && awaited != null)
+            {
+                awaited.awaitDone(CHECK_INTERVAL_NS);
+            }
+            else if (polled == 0)
             {
                 client.awaitDelivery(CHECK_INTERVAL_NS, TimeUnit.NANOSECONDS);
             }

@@ -9,7 +9,9 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.NotAuthorizedException;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.TopicName;
+import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.ServiceTask;
+import io.hearsay.internal.host.Signal;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -27,6 +29,7 @@ final class LinePublisher implements Runnable
     private final PrintWriter err;
     private final int valueOffset;
     private final int maxLength;
+    private final Signal doneSignal = new Signal(Host.CURRENT.get());
     private final byte[] input = new byte[INPUT_LENGTH];
     private int inputOffset;
     private int inputLimit;
@@ -93,13 +96,29 @@ final class LinePublisher implements Runnable
             Terminal.report(err, ex.getMessage());
             hasFailed = true;
         }
-        isDone = true;
+        finish();
     }
 
     private void onFailed()
     {
         hasFailed = true;
+        finish();
+    }
+
+    private void finish()
+    {
         isDone = true;
+        doneSignal.signal();
+    }
+
+    /** Blocks until the publisher is done, or for a time in nanoseconds. */
+    void awaitDone(final long timeoutNs)
+    {
+        final long token = doneSignal.prepare();
+        if (!isDone)
+        {
+            doneSignal.await(token, timeoutNs);
+        }
     }
 
     private void publishLines()

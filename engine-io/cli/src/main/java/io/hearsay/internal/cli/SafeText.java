@@ -29,6 +29,11 @@ final class SafeText
      */
     static String printable(final byte[] bytes)
     {
+        if (isPlainAscii(bytes))
+        {
+            return new String(bytes, StandardCharsets.ISO_8859_1);
+        }
+
         final CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
         final ByteBuffer input = ByteBuffer.wrap(bytes);
         final CharBuffer text = CharBuffer.allocate(bytes.length);
@@ -43,6 +48,18 @@ final class SafeText
             }
         }
         return result.toString();
+    }
+
+    private static boolean isPlainAscii(final byte[] bytes)
+    {
+        for (final byte character : bytes)
+        {
+            if (character < ' ' || character > '~' || character == '\\')
+            {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Converts a message to one printable line, replacing line breaks with spaces. */
