@@ -38,6 +38,10 @@
             <artifactId>hearsay-system-tests</artifactId>
             <version>${project.version}</version>
         </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-cli</artifactId>
+        </dependency>
         <!-- These three make this module the last one of a build, so that nothing runs beside a benchmark. -->
         <dependency>
             <groupId>io.hearsay</groupId>

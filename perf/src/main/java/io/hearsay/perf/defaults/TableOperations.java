@@ -28,6 +28,7 @@ final class TableOperations<K, V>
     /** The number of entries that have the same prefix. */
     private static final int GROUP_SIZE = 150;
     private static final int BATCH_SIZE = 1_000;
+    private static final long WRITE_INTERVAL_NS = 1_000_000;
 
     private final ProductTable<K, V> table;
     private final Function<String, V> values;
@@ -36,6 +37,7 @@ final class TableOperations<K, V>
     private final List<K> prefixes = new ArrayList<>();
     private int nextKey;
     private int nextPrefix;
+    private long writtenNs = System.nanoTime();
 
     /** Keeps the JIT compiler from removing the allocation of a result. */
     private @Nullable Object[] sink = new Object[1];
@@ -143,6 +145,7 @@ final class TableOperations<K, V>
         return Timing.nanosPerOperation(Contest.SLICE_MS, switch (operation)
         {
             case "get" -> this::get;
+            case "get-while-writing" -> this::getWhileWriting;
             case "contains" -> this::containsKey;
             case "size" -> () -> Timing.require(table.size() == entries.size() + 1, operation, 1);
             case "is-empty" -> () -> Timing.require(!table.isEmpty(), operation, 1);
@@ -163,6 +166,16 @@ final class TableOperations<K, V>
             isFound &= results[0] != null;
         }
         return Timing.require(isFound, "get", BATCH_SIZE);
+    }
+
+    private int getWhileWriting()
+    {
+        if (System.nanoTime() - writtenNs >= WRITE_INTERVAL_NS)
+        {
+            writtenNs = System.nanoTime();
+            table.put(marker(1), values.apply("marker"));
+        }
+        return get();
     }
 
     private int containsKey()

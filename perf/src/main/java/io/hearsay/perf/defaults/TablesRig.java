@@ -24,7 +24,7 @@ public final class TablesRig implements Rig
     static final String[] FLAGS = {"-Xmx1g", "-Dhearsay.tableLength=512m"};
 
     private static final List<String> READS =
-        List.of("get", "contains", "size", "is-empty", "iterate", "prefix", "watch");
+        List.of("get", "get-while-writing", "contains", "size", "is-empty", "iterate", "prefix", "watch");
     private static final List<String> WRITES = List.of("put", "overwrite", "remove", "expiry");
     private static final List<String> COLD = List.of("put-all", "memory", "copy");
     private static final int MAX_WRITE_REHEARSALS = 5;
