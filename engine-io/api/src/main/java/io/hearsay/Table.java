@@ -63,8 +63,8 @@ public interface Table<V>
     @Nullable TableEntry<V> entry(String key);
 
     /**
-     * Copies the entries whose keys start with a prefix. This takes time in proportion to the whole table. A value that
-     * cannot be decoded is skipped, and reported to the error handler.
+     * Copies the entries whose keys start with a prefix. The first query of a table sorts its keys, and later ones take
+     * time in proportion to their result. A value that cannot be decoded is skipped, and reported to the error handler.
      *
      * @param keyPrefix the prefix, such as <code>room-1/</code>.
      * @return an unmodifiable map in the order of the keys, which does not reflect later changes.
@@ -190,9 +190,9 @@ public interface Table<V>
      * Returns a live view of this table that permits no null keys or values.
      * <p>
      * Writes through the view throw if the node rejects them, and do not wait for confirmation. A later failure goes to
-     * the error handler. An iterator works on a copy of the entries, in the order of their keys. Iteration and
-     * <code>size</code> take time in proportion to the size of this table. Removing a key by name always sends the
-     * removal, even if this node does not have the key.
+     * the error handler. An iterator works on a copy of the entries, in the order of their keys. The time for
+     * <code>size</code> does not depend on the size. Removing a key by name always sends the removal, even if this node
+     * does not have the key.
      * <p>
      * A table cannot read and write atomically, so every operation whose write depends on a value throws an
      * {@link UnsupportedOperationException}. These are <code>merge</code>, <code>putIfAbsent</code>, the

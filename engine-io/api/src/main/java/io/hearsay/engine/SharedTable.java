@@ -167,8 +167,8 @@ public interface SharedTable
     int poll(ChangeHandler changeHandler, int limit);
 
     /**
-     * Limits {@link #poll} to the keys that start with a prefix. The next poll starts a new snapshot, which takes time
-     * in proportion to the whole table. The other methods are not affected.
+     * Limits {@link #poll} to the keys that start with a prefix. The next poll starts a new snapshot, which finds the
+     * keys like {@link #forEach(DirectBuffer, int, int, ChangeHandler)}. The other methods are not affected.
      *
      * @param keyPrefix the buffer that contains the prefix, which is copied.
      * @param prefixOffset the offset of the prefix in its buffer, in bytes.
@@ -220,7 +220,9 @@ public interface SharedTable
     int forEach(ChangeHandler handler);
 
     /**
-     * Works like {@link #forEach(ChangeHandler)} and takes as long, but visits only the keys that start with a prefix.
+     * Works like {@link #forEach(ChangeHandler)}, but visits only the keys that start with a prefix. The first such
+     * call for a table sorts its keys on the heap, and later calls take time in proportion to their result. The sorted
+     * keys allocate only when the table has gained keys.
      *
      * @param keyPrefix the buffer that contains the prefix.
      * @param prefixOffset the offset of the prefix in its buffer, in bytes.
@@ -234,7 +236,8 @@ public interface SharedTable
     int forEach(DirectBuffer keyPrefix, int prefixOffset, int prefixLength, ChangeHandler handler);
 
     /**
-     * Counts the entries that {@link #forEach} would visit, and takes as long.
+     * Counts the entries that {@link #forEach} would visit. It reads the engine's count, or else the sorted keys of
+     * {@link #forEach(DirectBuffer, int, int, ChangeHandler)}.
      *
      * @return the number of keys.
      * @throws IllegalStateException if the application has closed the client.

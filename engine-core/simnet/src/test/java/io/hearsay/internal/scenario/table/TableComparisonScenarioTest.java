@@ -51,8 +51,7 @@ class TableComparisonScenarioTest
     @Test
     void shouldStartNoSessionForABacklog()
     {
-        cluster.link(SimulatedLink.LAN.withBandwidth(2_000_000, 256 * 1024));
-        start(2_000, 1);
+        startWithSlowMember();
 
         flood(6_000);
         cluster.run(15 * SECOND_NS);
@@ -64,8 +63,7 @@ class TableComparisonScenarioTest
     @Test
     void shouldRepairMissedWritesDespiteABacklog()
     {
-        cluster.link(SimulatedLink.LAN.withBandwidth(2_000_000, 256 * 1024));
-        start(2_000, 1);
+        startWithSlowMember();
         flood(2_000);
         inject(0, "missed", 0, 1);
         inject(1, "missed", 0, 1);
@@ -200,6 +198,13 @@ class TableComparisonScenarioTest
         cluster.mark();
     }
 
+    private void startWithSlowMember()
+    {
+        start(2_000, 1);
+        cluster.network().group("slow", List.of(cluster.node(2).address()));
+        cluster.network().link(SimulatedNetwork.OTHERS, "slow", SimulatedLink.LAN.withBandwidth(2_000_000, 16 * 1024));
+    }
+
     /** A mixed load has equal shares of plain values, values with a TTL and removals. */
     private void write(final int count, final int rate, final boolean isMixed)
     {
@@ -228,7 +233,7 @@ class TableComparisonScenarioTest
         }
     }
 
-    /** Overwrites keys as fast as the publisher accepts them, which is faster than the links deliver them. */
+    /** Overwrites keys faster than the slow member receives them. */
     private void flood(final int durationMs)
     {
         for (int ms = 0; ms < durationMs; ms++)
