@@ -201,8 +201,8 @@ class TableComparisonScenarioTest
     private void startWithSlowMember()
     {
         start(2_000, 1);
-        cluster.network().group("slow", List.of(cluster.node(2).address()));
-        cluster.network().link(SimulatedNetwork.OTHERS, "slow", SimulatedLink.LAN.withBandwidth(2_000_000, 16 * 1024));
+        final SimulatedLink slow = SimulatedLink.LAN.withBandwidth(1_000_000, 16 * 1024);
+        cluster.network().link(cluster.node(0).address(), cluster.node(2).address(), slow);
     }
 
     /** A mixed load has equal shares of plain values, values with a TTL and removals. */
