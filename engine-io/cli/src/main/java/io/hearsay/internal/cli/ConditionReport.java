@@ -2,6 +2,7 @@ package io.hearsay.internal.cli;
 
 import java.util.List;
 
+import io.hearsay.internal.cli.json.JsonLines;
 import io.hearsay.internal.core.counters.Condition;
 import io.hearsay.internal.status.Amounts;
 import org.jspecify.annotations.NullMarked;

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 
+import io.hearsay.internal.cli.json.JsonLines;
 import io.hearsay.internal.status.Amounts;
 import io.hearsay.internal.status.ErrorEntry;
 import picocli.CommandLine.Command;

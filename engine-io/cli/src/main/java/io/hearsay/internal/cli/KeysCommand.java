@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.internal.cli.json.JsonLines;
 import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.options.OptionText;
 import io.hearsay.internal.crypto.keys.ClusterKey;

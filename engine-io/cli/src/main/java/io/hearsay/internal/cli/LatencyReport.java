@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
+import io.hearsay.internal.cli.json.JsonLines;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.status.Amounts;
 import io.hearsay.internal.status.LatencySnapshot;

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
+import io.hearsay.internal.cli.json.JsonLines;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.status.Amounts;

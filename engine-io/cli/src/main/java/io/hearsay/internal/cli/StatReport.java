@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToLongFunction;
 
+import io.hearsay.internal.cli.json.JsonLines;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterKind;
 import io.hearsay.internal.core.counters.CounterScope;

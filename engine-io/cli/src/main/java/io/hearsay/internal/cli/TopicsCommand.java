@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
+import io.hearsay.internal.cli.json.JsonLines;
 import io.hearsay.internal.core.counters.TopicTable;
 import io.hearsay.internal.status.Amounts;
 import picocli.CommandLine.Command;
