@@ -57,7 +57,7 @@ class HearsayCommandTest
     @Test
     void shouldReportUsageErrorsOnOneLine()
     {
-        assertUsageError("node, keygen");
+        assertUsageError("node, gateway, keygen");
         assertUsageError("--colour", "--colour");
         assertUsageError("fly", "fly");
         assertUsageError("did you mean stat or", "stats");

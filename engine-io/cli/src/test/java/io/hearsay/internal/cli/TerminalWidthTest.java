@@ -27,7 +27,7 @@ class TerminalWidthTest
 {
     private static final int COLUMNS = 80;
     private static final Set<String> EXEMPT_COMMANDS =
-        Set.of("keygen", "members", "metrics", "node", "publish", "send", "table", "tail");
+        Set.of("file", "gateway", "keygen", "members", "metrics", "node", "publish", "send", "table", "tail");
 
     @TempDir
     Path directory;

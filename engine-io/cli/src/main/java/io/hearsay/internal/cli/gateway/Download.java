@@ -124,11 +124,16 @@ final class Download
 
     private void proceed()
     {
+        if (isReading || !exchange.isWritable())
+        {
+            return;
+        }
+
         if (remainingLength == 0)
         {
             exchange.finish();
         }
-        else if (!isReading && exchange.isWritable())
+        else
         {
             isReading = true;
             final int length = (int)Math.min(PART_LENGTH, remainingLength);

@@ -1,7 +1,10 @@
 package io.hearsay.internal.cli.gateway;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -51,10 +54,13 @@ final class Exchange
     private static final AsciiString PROBLEM = AsciiString.cached("application/problem+json");
     private static final AsciiString CONTENT_TYPE_OPTIONS = AsciiString.cached("x-content-type-options");
     private static final AsciiString NO_SNIFF = AsciiString.cached("nosniff");
-    private static final int CHUNK_LENGTH = 16 * 1_024;
+    private static final int CHUNK_LENGTH = 32 * 1_024;
 
     private final HttpHeaders headers = DefaultHttpHeadersFactory.headersFactory().newHeaders();
     private final List<Runnable> endActions = new ArrayList<>(1);
+
+    /** Long arrays are copied only as the client reads, because thousands of streams can share one message. */
+    private final Queue<ByteBuffer> unsent = new ArrayDeque<>(0);
     private final Channel channel;
     private final HttpRequest head;
     private final MemoryBudget budget;
@@ -263,7 +269,7 @@ final class Exchange
     /** Returns false if the client has yet to read earlier output, or the response is not being streamed. */
     boolean isWritable()
     {
-        return state == State.STREAMING && channel.isWritable();
+        return state == State.STREAMING && unsent.isEmpty() && channel.isWritable();
     }
 
     /** Sets the action that continues the response when the exchange may have become writable again. */
@@ -275,23 +281,65 @@ final class Exchange
     /** Runs the action of {@link #onWritable} after the event loop has served its other connections. */
     void resumeLater()
     {
-        channel.eventLoop().schedule(() -> guard(writableAction), 0, TimeUnit.NANOSECONDS);
+        channel.eventLoop().schedule(() -> guard(this::resume), 0, TimeUnit.NANOSECONDS);
     }
 
-    /** Appends to the body of the response. The bytes may wait for {@link #flush()}. */
+    private void resume()
+    {
+        copyUnsent();
+        writableAction.run();
+        flush();
+    }
+
+    /** Appends to the body of the response. The bytes must not change, and may wait for {@link #flush()}. */
     void write(final byte[] bytes)
     {
-        if (state == State.STREAMING)
+        if (state != State.STREAMING)
         {
-            if (chunk == null)
+            return;
+        }
+
+        if (bytes.length > CHUNK_LENGTH || !unsent.isEmpty())
+        {
+            unsent.add(ByteBuffer.wrap(bytes));
+            copyUnsent();
+        }
+        else
+        {
+            copy(bytes, 0, bytes.length);
+        }
+    }
+
+    private void copyUnsent()
+    {
+        while (!unsent.isEmpty() && channel.isWritable())
+        {
+            final ByteBuffer first = unsent.element();
+            final int length = Math.min(first.remaining(), CHUNK_LENGTH);
+            copy(first.array(), first.position(), length);
+            if (!first.position(first.position() + length).hasRemaining())
             {
-                chunk = channel.alloc().ioBuffer(bytes.length);
-            }
-            if (chunk.writeBytes(bytes).readableBytes() >= CHUNK_LENGTH)
-            {
-                flush();
+                unsent.remove();
             }
         }
+    }
+
+    private void copy(final byte[] bytes, final int offset, final int length)
+    {
+        if (chunk == null)
+        {
+            chunk = channel.alloc().ioBuffer(length);
+        }
+        if (chunk.writeBytes(bytes, offset, length).readableBytes() >= CHUNK_LENGTH)
+        {
+            flush();
+        }
+    }
+
+    /** Returns the bytes of the arrays that stay on the heap until the client reads. */
+    long unsentLength()
+    {
+        return unsent.stream().mapToLong(ByteBuffer::capacity).sum();
     }
 
     void flush()
@@ -304,10 +352,14 @@ final class Exchange
         }
     }
 
-    /** Completes a response that has been {@linkplain #start started}. */
+    /** Completes a response that has been {@linkplain #start started}, or aborts it if long output is waiting. */
     void finish()
     {
-        if (state == State.STREAMING)
+        if (!unsent.isEmpty())
+        {
+            abort();
+        }
+        else if (state == State.STREAMING)
         {
             flush();
             send(LastHttpContent.EMPTY_LAST_CONTENT);
@@ -376,6 +428,7 @@ final class Exchange
         reserve(-reservedLength);
         state = State.ENDED;
         writableAction = () -> {};
+        unsent.clear();
         if (chunk != null)
         {
             chunk.release();

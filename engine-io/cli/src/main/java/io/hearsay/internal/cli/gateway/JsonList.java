@@ -32,13 +32,13 @@ final class JsonList
         {
             exchange.write((lines.next() + "\n").getBytes(UTF_8));
         }
-        if (!lines.hasNext())
+        if (exchange.isWritable() && lines.hasNext())
         {
-            exchange.finish();
+            exchange.resumeLater();
         }
         else if (exchange.isWritable())
         {
-            exchange.resumeLater();
+            exchange.finish();
         }
     }
 }

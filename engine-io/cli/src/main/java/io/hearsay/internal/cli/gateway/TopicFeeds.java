@@ -115,6 +115,7 @@ final class TopicFeeds
         private Event position;
         private long skippedCount;
         private boolean hasSkippedUncountedGap;
+        private long reservedLength;
 
         Client(final Exchange exchange, final Event position)
         {
@@ -127,10 +128,23 @@ final class TopicFeeds
             skippedCount += event.totalMessageCount - position.totalMessageCount;
             hasSkippedUncountedGap |= event.totalUncountedGaps > position.totalUncountedGaps;
             position = event;
+            exchange.execute(this::reserveUnsent); // A refusal removes this client from the feed.
+        }
+
+        /** A client that has stopped within a long event retains that event, which no backlog includes. */
+        private void reserveUnsent()
+        {
+            final long length = exchange.unsentLength();
+            exchange.reserve(length - reservedLength);
+            reservedLength = length;
         }
 
         void drain()
         {
+            if (reservedLength > 0 && exchange.isWritable())
+            {
+                reserveUnsent();
+            }
             if (exchange.isWritable() && (skippedCount > 0 || hasSkippedUncountedGap))
             {
                 final long count = hasSkippedUncountedGap ? 0 : skippedCount;
