@@ -81,6 +81,18 @@ class DeployTest
 
     @Tag("ci")
     @Test
+    void shouldRunGatewayAsSidecar() throws IOException, InterruptedException
+    {
+        final String deployment = Files.readString(DEPLOY.resolve("gateway-sidecar.yaml"));
+        final String[] arguments = deployment.split("args: \\[")[1].split("]")[0].replace("'", "").split(", ");
+        assertEquals("gateway", HearsayCommand.commandLine().parseArgs(arguments).subcommand().commandSpec().name());
+
+        assumeInstalled("kubectl");
+        assertEquals(List.of(), unknown(deployment, "serviceaccount", "default"));
+    }
+
+    @Tag("ci")
+    @Test
     void shouldPassTopologyLabelToZoneOption() throws IOException, InterruptedException
     {
         final String guide = Files.readString(DEPLOY.resolve("../docs/operations/KUBERNETES.md"));
