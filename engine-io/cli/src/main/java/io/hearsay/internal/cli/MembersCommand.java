@@ -2,19 +2,25 @@ package io.hearsay.internal.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 
 import io.hearsay.engine.GossipClient;
+import io.hearsay.internal.cli.json.JsonLines;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.status.Amounts;
 import io.hearsay.internal.status.MemberReadiness;
 import io.hearsay.internal.status.MemberStatus;
+import io.hearsay.internal.status.RoleHolders;
+import io.hearsay.internal.status.RoleHolders.Holder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,6 +39,7 @@ import picocli.CommandLine.Spec;
         "cannot reach: nodes that the member reports as unreachable, which helps to locate a partition.",
         "serial, expires, crl: with certificates, the serial number and the remaining time of the member's " +
             "certificate, and the numbers of its CRLs.",
+        "A second table lists the roles that are held on reachable members, with their terms.",
         "This command also works after a crash.",
         "Example: hearsay members --watch"})
 final class MembersCommand implements Callable<Integer>
@@ -50,7 +57,19 @@ final class MembersCommand implements Callable<Integer>
     public Integer call() throws IOException
     {
         return view.withHealth().show((status, isJson) ->
-            lines(status.members(), MemberReadiness.in(status), System.currentTimeMillis(), isJson));
+            lines(status.members(), MemberReadiness.in(status), holders(), System.currentTimeMillis(), isJson));
+    }
+
+    private Map<String, Holder> holders() throws IOException
+    {
+        try
+        {
+            return RoleHolders.read(view.shownDirectory());
+        }
+        catch (final NoSuchFileException ignore) // An engine that has closed leaves no tables.
+        {
+            return Map.of();
+        }
     }
 
     @Command(
@@ -93,6 +112,7 @@ final class MembersCommand implements Callable<Integer>
     static List<String> lines(
         final List<MemberStatus> members,
         final Function<MemberStatus, MemberReadiness> readiness,
+        final Map<String, Holder> holders,
         final long nowMs,
         final boolean isJson)
     {
@@ -100,7 +120,7 @@ final class MembersCommand implements Callable<Integer>
             .sorted(Comparator.comparing(MembersCommand::name).thenComparing(MemberStatus::nodeId)).toList();
         if (isJson)
         {
-            return sorted.stream().map(member -> json(member, readiness.apply(member))).toList();
+            return sorted.stream().map(member -> json(member, readiness.apply(member), holders)).toList();
         }
 
         final ReportTable<MemberStatus> table = new ReportTable<MemberStatus>()
@@ -124,7 +144,35 @@ final class MembersCommand implements Callable<Integer>
             .text("cluster", member -> attribute(member, MemberEntry.CLUSTER))
             .freeText("tags", member -> attribute(member, MemberEntry.TAGS))
             .lines(sorted));
+        if (!holders.isEmpty())
+        {
+            lines.add("");
+            lines.addAll(new ReportTable<Map.Entry<String, Holder>>()
+                .text("role", role -> SafeText.line(role.getKey()))
+                .text("holder", role -> SafeText.line(nameOf(role.getValue().nodeId(), members)))
+                .number("term", role -> role.getValue().term())
+                .lines(List.copyOf(holders.entrySet())));
+        }
         return lines;
+    }
+
+    private static String nameOf(final long nodeId, final List<MemberStatus> members)
+    {
+        return members.stream().filter(member -> member.nodeId() == nodeId).map(MembersCommand::name)
+            .filter(name -> !name.isEmpty()).findFirst().orElse(Amounts.nodeId(nodeId));
+    }
+
+    private static Map<String, Long> termsOf(final MemberStatus member, final Map<String, Holder> holders)
+    {
+        final Map<String, Long> terms = new TreeMap<>();
+        holders.forEach((role, holder) ->
+        {
+            if (holder.nodeId() == member.nodeId())
+            {
+                terms.put(role, holder.term());
+            }
+        });
+        return terms;
     }
 
     private static String expiry(final long expiresMs, final long nowMs)
@@ -157,7 +205,8 @@ final class MembersCommand implements Callable<Integer>
         };
     }
 
-    private static String json(final MemberStatus member, final MemberReadiness readiness)
+    private static String json(
+        final MemberStatus member, final MemberReadiness readiness, final Map<String, Holder> holders)
     {
         return JsonLines.object(
             "id", Amounts.nodeId(member.nodeId()),
@@ -176,6 +225,7 @@ final class MembersCommand implements Callable<Integer>
             "expiresMs", member.entry().expiresMs(),
             "crl", member.entry().get(MemberEntry.CRL),
             "nodeState", member.entry().get(MemberEntry.STATE),
-            "readiness", readiness.label());
+            "readiness", readiness.label(),
+            "roles", termsOf(member, holders));
     }
 }

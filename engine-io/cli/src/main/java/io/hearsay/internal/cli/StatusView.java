@@ -45,6 +45,7 @@ final class StatusView
 
     private final CountDownLatch stopped = new CountDownLatch(1);
     private boolean showsHealth;
+    private Path shownDirectory;
 
     @FunctionalInterface
     interface Report
@@ -75,6 +76,7 @@ final class StatusView
         }
 
         final Path path = target.runningOrTerminated();
+        shownDirectory = path;
         final PrintWriter out = spec.commandLine().getOut();
         if (seconds == null)
         {
@@ -141,6 +143,12 @@ final class StatusView
             }
         }
         return lines.size();
+    }
+
+    /** Returns the directory of the engine whose {@link Report} is being shown. */
+    Path shownDirectory()
+    {
+        return shownDirectory;
     }
 
     /** Returns the directory of the selected engine, which must be running. */

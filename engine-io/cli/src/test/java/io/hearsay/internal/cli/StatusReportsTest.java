@@ -429,9 +429,9 @@ class StatusReportsTest
         final List<MemberStatus> members = List.of(new MemberStatus(
             row(1, ""), MemberEntry.UNKNOWN.with(MemberEntry.VERSION, "1.2.3").with(MemberEntry.CLUSTER, "shop")));
 
-        final List<String> text = MembersCommand.lines(members, SYNCING, NOW_MS, false);
+        final List<String> text = MembersCommand.lines(members, SYNCING, Map.of(), NOW_MS, false);
         assertTrue(text.get(1).contains("version  cluster") && text.get(2).contains("1.2.3    shop"), text::toString);
-        final String json = MembersCommand.lines(members, SYNCING, NOW_MS, true).get(0);
+        final String json = MembersCommand.lines(members, SYNCING, Map.of(), NOW_MS, true).get(0);
         assertTrue(json.contains("\"version\":\"1.2.3\",\"cluster\":\"shop\""), json);
     }
 
@@ -446,8 +446,8 @@ class StatusReportsTest
 
         assertEquals(
             List.of(name, "syncing", "eu\\u001b[2J", address, "never", "london-1 london-2", "mmmmmmm..mmmmmmm"),
-            List.of(MembersCommand.lines(members, SYNCING, NOW_MS, false).get(2).split("  +")));
-        final String json = MembersCommand.lines(members, SYNCING, NOW_MS, true).get(0);
+            List.of(MembersCommand.lines(members, SYNCING, Map.of(), NOW_MS, false).get(2).split("  +")));
+        final String json = MembersCommand.lines(members, SYNCING, Map.of(), NOW_MS, true).get(0);
         assertTrue(json.contains("\"unreachable\":[\"london-1\",\"london-2\"]"), json);
         assertTrue(json.contains("\"state\":\"suspect\"") && json.contains("\"readiness\":\"syncing\""), json);
     }
