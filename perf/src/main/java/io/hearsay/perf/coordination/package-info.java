@@ -1,0 +1,2 @@
+/** Measures roles and counters on real processes. */
+package io.hearsay.perf.coordination;
