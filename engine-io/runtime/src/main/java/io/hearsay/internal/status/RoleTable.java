@@ -73,7 +73,7 @@ public final class RoleTable
 
         public String format()
         {
-            return term + " " + timeoutMs + (noticesExit ? " 1" : " 0");
+            return String.join(" ", Long.toString(term), Long.toString(timeoutMs), noticesExit ? "1" : "0");
         }
     }
 

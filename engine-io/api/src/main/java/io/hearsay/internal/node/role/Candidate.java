@@ -313,7 +313,7 @@ final class Candidate implements Role
         stage = Stage.HOLDING;
         heartbeatDueNs = nowNs;
         listeners.publish(election.state(true, incarnation.nodeId(), term));
-        election.abandonedKeys(id).forEach(table::remove);
+        election.removeAbandonedClaims(id);
     }
 
     /** Makes the entries match the stage. The offer goes first, so that a resigned holder is not elected again. */

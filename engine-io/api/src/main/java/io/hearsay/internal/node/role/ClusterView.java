@@ -11,6 +11,7 @@ import io.hearsay.Member;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.client.connection.ClientConnection;
 import io.hearsay.internal.client.connection.EngineView;
+import io.hearsay.internal.core.counters.Condition;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.options.EngineOption;
@@ -171,10 +172,21 @@ final class ClusterView
     boolean includesAllMembers(final int memberCount)
     {
         final EngineView engine = client.engine();
-        final String partitioned = Warning.Code.MEMBER_PARTITIONED.name();
-        return memberCount >= engine.field(EngineField.MEMBERS) && engine.field(EngineField.CATCHING_UP) == 0 &&
-            engine.conditions().stream().noneMatch(condition -> condition.code().equals(partitioned)) &&
-            engine.allMembers().stream().noneMatch(member -> entryOf(member).is(MemberEntry.REACHED_BY_OTHERS));
+        for (final Condition condition : engine.conditions())
+        {
+            if (condition.code().equals(Warning.Code.MEMBER_PARTITIONED.name()))
+            {
+                return false;
+            }
+        }
+        for (final Member member : engine.allMembers())
+        {
+            if (entryOf(member).is(MemberEntry.REACHED_BY_OTHERS))
+            {
+                return false;
+            }
+        }
+        return memberCount >= engine.field(EngineField.MEMBERS) && engine.field(EngineField.CATCHING_UP) == 0;
     }
 
     /** Finds a live or former member. */
@@ -186,7 +198,14 @@ final class ClusterView
 
     boolean hasEnded(final long nodeId)
     {
-        return member(nodeId).filter(member -> entryOf(member).is(MemberEntry.ENDED)).isPresent();
+        final Optional<Member> member = member(nodeId);
+        return member.isPresent() && entryOf(member.get()).is(MemberEntry.ENDED);
+    }
+
+    boolean isPresent(final long nodeId)
+    {
+        final Optional<Member> member = member(nodeId);
+        return member.isPresent() && member.get().isPresent();
     }
 
     private static MemberEntry entryOf(final Member member)

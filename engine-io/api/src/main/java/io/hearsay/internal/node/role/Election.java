@@ -1,14 +1,15 @@
 package io.hearsay.internal.node.role;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 import io.hearsay.Member;
 import io.hearsay.NotSyncedException;
@@ -28,6 +29,7 @@ final class Election
 {
     static final Role.State VACANT = new Role.State(false, Optional.empty(), 0);
 
+    private static final Claim NO_CLAIM = new Claim(0, 0, false);
     private static final Comparator<Map.Entry<String, Offer>> PRECEDENCE =
         Map.Entry.<String, Offer>comparingByValue(
         Comparator.comparingLong(Offer::rankMs).thenComparingLong(Offer::createdMs))
@@ -47,7 +49,7 @@ final class Election
         private @Nullable Instant heartbeat;
         private long expiryNs;
         private long nodeId;
-        private long term;
+        private Claim claim = NO_CLAIM;
         private boolean isReachable;
         private boolean hasEnded;
         private boolean isLive;
@@ -60,36 +62,38 @@ final class Election
         void update(final long nowNs)
         {
             final TableEntry<String> entry = read(table, RoleTable.claimKey(id, role));
-            final Claim claim = entry == null ? null : Claim.parse(entry.value());
-            if (entry == null || claim == null)
+            if (entry != null && !entry.writtenAt().equals(heartbeat))
+            {
+                heartbeat = entry.writtenAt();
+                nodeId = entry.nodeId();
+                claim = Objects.requireNonNullElse(Claim.parse(entry.value()), NO_CLAIM);
+                expiryNs = nowNs + timeoutNs() * 14 / 10;
+                hasEnded = false;
+            }
+            if (entry == null || claim == NO_CLAIM)
             {
                 isLive = false;
                 return;
-            }
-
-            final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(claim.timeoutMs());
-            if (!entry.writtenAt().equals(heartbeat))
-            {
-                heartbeat = entry.writtenAt();
-                expiryNs = nowNs + timeoutNs * 14 / 10;
-                nodeId = entry.nodeId();
-                term = claim.term();
-                hasEnded = false;
             }
 
             isReachable = read(table, RoleTable.offerKey(id, role)) != null;
             if (isReachable)
             {
                 // Back pressure can delay the heartbeats of a holder whose lease is still being renewed.
-                expiryNs = nowNs + Math.max(expiryNs - nowNs, timeoutNs / 2);
+                expiryNs = nowNs + Math.max(expiryNs - nowNs, timeoutNs() / 2);
                 isLive = true;
                 return;
             }
 
             // The offer of a live member disappears only when its engine has closed the candidate's client.
-            final boolean isWithdrawn = view.member(nodeId).filter(Member::isPresent).isPresent();
+            final boolean isWithdrawn = view.isPresent(nodeId);
             hasEnded |= claim.noticesExit() && view.hasEnded(nodeId);
             isLive = !isWithdrawn && !hasEnded && nowNs - expiryNs < 0;
+        }
+
+        private long timeoutNs()
+        {
+            return TimeUnit.MILLISECONDS.toNanos(claim.timeoutMs());
         }
     }
 
@@ -157,20 +161,34 @@ final class Election
 
     boolean hasRival(final String id)
     {
-        return rivals(id).findAny().isPresent();
+        return !others(id, true).isEmpty();
     }
 
     /** Returns true if a claim must give way. Candidates that cannot see each other's offers compare their IDs. */
     boolean isOutranked(final String id)
     {
-        return rivals(id).anyMatch(rival -> rival.term > 0 || !rival.isReachable && rival.id.compareTo(id) < 0);
+        for (final Claimant rival : others(id, true))
+        {
+            if (rival.claim.term() > 0 || !rival.isReachable && rival.id.compareTo(id) < 0)
+            {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the state of a candidate that does not hold the role. */
     Role.State stateFor(final String id)
     {
-        return rivals(id).filter(rival -> rival.term > 0).max(Comparator.comparingLong(rival -> rival.term))
-            .map(holder -> state(false, holder.nodeId, holder.term)).orElse(VACANT);
+        Role.State result = VACANT;
+        for (final Claimant rival : others(id, true))
+        {
+            if (rival.claim.term() > result.term())
+            {
+                result = state(false, rival.nodeId, rival.claim.term());
+            }
+        }
+        return result;
     }
 
     Role.State state(final boolean isHeld, final long nodeId, final long term)
@@ -179,15 +197,26 @@ final class Election
         return new Role.State(isHeld, Optional.of(holder), term);
     }
 
-    /** Returns the keys of the claims that other candidates have left behind. */
-    List<String> abandonedKeys(final String id)
+    /** Removes the claims that other candidates have left behind. */
+    void removeAbandonedClaims(final String id)
     {
-        return claimants.values().stream().filter(claimant -> !claimant.isLive && !claimant.id.equals(id))
-            .map(claimant -> RoleTable.claimKey(claimant.id, role)).toList();
+        for (final Claimant claimant : others(id, false))
+        {
+            table.remove(RoleTable.claimKey(claimant.id, role));
+        }
     }
 
-    private Stream<Claimant> rivals(final String id)
+    /** Does without streams, because a failover usually runs this code before the JVM has linked or compiled it. */
+    private List<Claimant> others(final String id, final boolean areLive)
     {
-        return claimants.values().stream().filter(claimant -> claimant.isLive && !claimant.id.equals(id));
+        final List<Claimant> result = new ArrayList<>();
+        for (final Claimant claimant : claimants.values())
+        {
+            if (claimant.isLive == areLive && !claimant.id.equals(id))
+            {
+                result.add(claimant);
+            }
+        }
+        return result;
     }
 }
