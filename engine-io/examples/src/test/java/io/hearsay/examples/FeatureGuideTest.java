@@ -31,6 +31,8 @@ class FeatureGuideTest
         "TABLES.md, desk-b = 1000000, The local limit is 1000000",
         "REQUESTS.md, b quotes EURUSD at 1.09, a quotes EURUSD at 1.09",
         "MEMBERSHIP.md, b {role=pricing}, a {role=pricing}",
+        "ROLES.md, Running the feed in term, Standing by for a",
+        "COUNTERS.md, Accepted request, Accepted request",
         "CACHES.md, last changed by, last changed by",
     })
     void shouldRunFirstProgram(final String guide, final String outputOfA, final String outputOfB)

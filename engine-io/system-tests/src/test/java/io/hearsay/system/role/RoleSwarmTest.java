@@ -27,8 +27,8 @@ class RoleSwarmTest
 
     static LongStream seeds()
     {
-        final long first = Long.getLong("swarm.seed", 1);
-        return LongStream.range(first, first + Integer.getInteger("swarm.count", Seeded.count(8, 300)));
+        final long first = Long.getLong("roles.seed", 1);
+        return LongStream.range(first, first + Integer.getInteger("roles.count", Seeded.count(8, 300)));
     }
 
     @ParameterizedTest(name = "seed {0}")

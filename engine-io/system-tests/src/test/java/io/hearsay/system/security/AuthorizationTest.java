@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.hearsay.Counters;
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.NoResponderException;
@@ -103,6 +104,21 @@ class AuthorizationTest extends SimulatedFixture
 
         simulation.run(Duration.ofSeconds(1));
         assertEquals(0, GossipEngine.of(writer).counter("unauthorized"));
+    }
+
+    @Test
+    void shouldLetOnlyTableWritersHoldRolesAndCount()
+    {
+        final Hearsay writer = start("writer");
+        final Hearsay reader = start("reader");
+        final Counters hits = reader.counters("hits", Duration.ofDays(1));
+
+        assertDenied("write tables", () -> reader.role("feed"));
+        assertDenied("write tables", () -> hits.add("alice", 1));
+
+        await(writer.role("feed")::isHeld, "the role");
+        writer.counters("hits", Duration.ofDays(1)).add("alice", 2);
+        await(() -> hits.get("alice") == 2, "the total");
     }
 
     @Test
