@@ -3,6 +3,8 @@ package io.hearsay.system.role;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.hearsay.Topic;
+import io.hearsay.internal.simnet.LinkRate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -174,6 +176,26 @@ class RoleFailoverTest
         cluster.assertKeeps("n1", ofSeconds(20));
         cluster.role("n1").close();
         cluster.awaitHolder("n0", ofMillis(20));
+    }
+
+    @Test
+    @Tag("ci")
+    void shouldKeepTheRoleWhileASlowMemberCausesBackPressure()
+    {
+        start(3, "n0", "n1");
+        cluster.network.limitHost(cluster.address(2), new LinkRate(1_000_000, 64_000));
+        final Topic<String> topic = cluster.node("n0").topic("prices");
+        final long term = cluster.role("n0").term();
+
+        int rejectedCount = 0;
+        for (int i = 0; i < 1_500; i++)
+        {
+            rejectedCount += topic.tryPublish("x".repeat(60_000)) ? 0 : 1;
+            cluster.assertKeeps("n0", ofMillis(10));
+        }
+
+        assertTrue(rejectedCount > 0);
+        assertEquals(term, cluster.role("n0").term());
     }
 
     @Test

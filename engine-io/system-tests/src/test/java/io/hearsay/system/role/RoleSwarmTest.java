@@ -97,13 +97,13 @@ class RoleSwarmTest
                 case 4 -> others(member).forEach(index -> block(index, member));
                 case 5 -> IntStream.range(0, SIZE)
                     .forEach(from -> others(from).filter(to -> random.nextInt(5) == 0).forEach(to -> block(from, to)));
-                case 6 -> cluster.host(random.nextBoolean() ? "n" + member : holder()).suspend(randomDuration());
+                case 6 -> cluster.host("n" + member).suspend(randomDuration());
                 case 7 -> cluster.network.defaultLink(
                     Simulation.DEFAULT_LINK.withLoss(random.nextDouble(0.4)).withDelay(0, 300_000_000));
                 case 8 -> cluster.network.heal();
-                default -> cluster.checker.note("no fault");
+                default -> cluster.host(holder()).suspend(randomDuration());
             }
-            if (random.nextInt(3) == 0)
+            if (random.nextInt(4) == 0)
             {
                 cluster.role(holder()).resign();
             }
@@ -159,7 +159,12 @@ class RoleSwarmTest
 
         private Duration randomDuration()
         {
-            return ofMillis(random.nextInt(random.nextInt(3) == 0 ? 500 : 12_000) + 1);
+            return ofMillis(switch (random.nextInt(4))
+            {
+                case 0 -> random.nextInt(1, 500);
+                case 1 -> random.nextInt(500, 6_000);
+                default -> random.nextInt(6_000, 14_000); // Failovers after silence happen within this time.
+            });
         }
 
         private void block(final int from, final int to)
