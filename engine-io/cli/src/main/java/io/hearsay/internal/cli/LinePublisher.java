@@ -12,6 +12,7 @@ import io.hearsay.engine.TopicName;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.ServiceTask;
 import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.host.Wait;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -29,7 +30,8 @@ final class LinePublisher implements Runnable
     private final PrintWriter err;
     private final int valueOffset;
     private final int maxLength;
-    private final Signal doneSignal = new Signal(Host.CURRENT.get());
+    private final Host host = Host.CURRENT.get();
+    private final Signal doneSignal = new Signal(host);
     private final byte[] input = new byte[INPUT_LENGTH];
     private int inputOffset;
     private int inputLimit;
@@ -114,11 +116,7 @@ final class LinePublisher implements Runnable
     /** Blocks until the publisher is done, or for a time in nanoseconds. */
     void awaitDone(final long timeoutNs)
     {
-        final long token = doneSignal.prepare();
-        if (!isDone)
-        {
-            doneSignal.await(token, timeoutNs);
-        }
+        new Wait(host, null, doneSignal).await(1, timeoutNs, () -> isDone ? 1 : 0);
     }
 
     private void publishLines()
