@@ -1,5 +1,6 @@
 package io.hearsay.perf;
 
+import io.hearsay.perf.coordination.CoordinationRig;
 import io.hearsay.perf.cycles.CycleTimesRig;
 import io.hearsay.perf.defaults.CachesRig;
 import io.hearsay.perf.defaults.CliRig;
@@ -48,7 +49,8 @@ import java.util.regex.Pattern;
 public final class Benchmarks
 {
     private static final List<Rig> RIGS = List.of(
-        new CachesRig(), new CliRig(), new CycleTimesRig(), new DefaultsRig(), new ExchangeRig(), new FaultyMemberRig(),
+        new CachesRig(), new CliRig(), new CoordinationRig(), new CycleTimesRig(), new DefaultsRig(),
+        new ExchangeRig(), new FaultyMemberRig(),
         new GrowthRig(), new HeadToHeadRig(), new JournalRig(), new MemoryRig(), new OneWayRig(), new RegressionRig(),
         new ScaleRig(), new ShapedClusterRig(), new ShapedLinkRig(), new TablesRig(), new TransportRig());
     private static final String SHORT = "short";

@@ -5,6 +5,7 @@ import io.hearsay.internal.crypto.keys.KeyFile;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -19,6 +20,8 @@ import java.util.List;
  */
 public record NodeSpec(int index, List<InetSocketAddress> addresses, boolean isReceiver, String zone, Path directory)
 {
+    private static final String JOURNAL_PROPERTY = "hearsay.journal";
+
     /** Returns the address of this node. */
     public InetSocketAddress address()
     {
@@ -46,7 +49,7 @@ public record NodeSpec(int index, List<InetSocketAddress> addresses, boolean isR
     /** Returns the directory in which a product stores messages. All products take it from Hearsay's option. */
     Path journalDirectory()
     {
-        return Path.of(System.getProperty("hearsay.journal"));
+        return Path.of(System.getProperty(JOURNAL_PROPERTY));
     }
 
     /** Returns the directory with the certificate that all nodes share, which the first node creates. */
@@ -61,11 +64,12 @@ public record NodeSpec(int index, List<InetSocketAddress> addresses, boolean isR
         return certificates;
     }
 
-    /** Returns the key file of a Hearsay cluster, which the first node creates. */
+    /** Returns the key file of a Hearsay cluster, which the first node creates. A journal keeps its key. */
     Path keyFile() throws IOException
     {
-        final Path file = directory.resolve("cluster.key");
-        if (index == 0)
+        final String journal = System.getProperty(JOURNAL_PROPERTY);
+        final Path file = journal == null ? directory.resolve("cluster.key") : Path.of(journal + ".key");
+        if (!Files.exists(file))
         {
             KeyFile.generate(file);
         }
