@@ -99,9 +99,13 @@ final class StagedEntry
     private void computeDigest()
     {
         budget.spend(WorkBudget.TABLE_ENTRY + HASH_COST_PER_BYTE * length);
-        final int valueOffset = EntryFlyweight.valueOffset(buffer, ENTRY);
-        sha256.update(buffer.byteArray(), ENTRY, EntryFlyweight.keyEnd(buffer, ENTRY));
-        sha256.update(buffer.byteArray(), ENTRY + valueOffset, length - valueOffset);
+        int start = 0;
+        if (EntryFlyweight.hasExpiry(buffer, ENTRY))
+        {
+            sha256.update(buffer.byteArray(), ENTRY, EntryFlyweight.keyEnd(buffer, ENTRY));
+            start = EntryFlyweight.valueOffset(buffer, ENTRY);
+        }
+        sha256.update(buffer.byteArray(), ENTRY + start, length - start);
         try
         {
             sha256.digest(hash.byteArray(), 0, hash.capacity());

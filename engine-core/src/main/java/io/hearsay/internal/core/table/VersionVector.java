@@ -116,7 +116,10 @@ final class VersionVector
 
     void add(final WriterState writer, final long counter)
     {
-        add(writer, counter, counter, clock.nowUs(), MAX_EXTRA_RANGES / 2);
+        if (!writer.covers(counter))
+        {
+            add(writer, counter, counter, clock.nowUs(), MAX_EXTRA_RANGES / 2);
+        }
     }
 
     private void add(final WriterState writer, final long first, final long last, final long timeUs, final int limit)
