@@ -1,0 +1,364 @@
+package io.hearsay.system.file;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+import io.hearsay.NotConfirmedException;
+import io.hearsay.NotSyncedException;
+import io.hearsay.OpenFile;
+import io.hearsay.Receipt;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.spi.Warning.Code.FILE_DAMAGED;
+import static io.hearsay.internal.core.spi.Warning.Code.FILE_DISK_FAILED;
+import static io.hearsay.internal.core.spi.Warning.Code.FILE_UNAVAILABLE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class FileStoreFaultTest extends FileFixture
+{
+    private static final String NAME = "ranking";
+
+    @Test
+    void shouldKeepPreviousVersionWhileKilledSourceIsDown()
+    {
+        final Peer b = start("b");
+        final Peer a = throttle(start("a"));
+        final byte[] first = contents(CHUNK);
+        final byte[] second = contents(12 * CHUNK);
+        get(put(a, NAME, first));
+        put(a, NAME, second);
+        awaitChunks(b, 2);
+        kill(a);
+
+        await(() -> b.hasNotice(FILE_UNAVAILABLE), "the condition");
+        assertHas(NAME, first, b);
+        assertTrue(b.store().transfers().getFirst().problem().isPresent());
+        final Peer late = start("late");
+        awaitFile(NAME, first, late);
+
+        awaitFile(NAME, second, start("a"), b, late);
+        assertFalse(b.hasNotice(FILE_UNAVAILABLE));
+    }
+
+    @Test
+    void shouldFinishFromOtherHolderWhenSourceIsKilled()
+    {
+        final Peer b = start("b");
+        final Peer a = start("a");
+        final Peer c = throttle(start("c"));
+        final byte[] contents = contents(12 * CHUNK);
+        put(a, NAME, contents);
+        awaitFile(NAME, contents, b);
+        awaitChunks(c, 2);
+        kill(a);
+
+        awaitFile(NAME, contents, c);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldCompleteReceiptWhenHolderDies(final boolean vanishes)
+    {
+        final Peer a = throttle(start("a"));
+        final Peer b = start("b");
+        final Peer c = start("c");
+        final byte[] contents = contents(12 * CHUNK);
+        final CompletableFuture<Receipt> receipt = put(a, NAME, contents);
+        awaitChunks(b, 3);
+        if (vanishes)
+        {
+            b.host().vanish();
+        }
+        kill(b);
+
+        assertEquals(2, get(receipt).memberCount());
+        assertHas(NAME, contents, c);
+    }
+
+    @Test
+    void shouldResumeAfterReceiverIsKilled()
+    {
+        final Peer a = throttle(start("a"));
+        final Peer b = start("b");
+        final byte[] contents = contents(16 * CHUNK);
+        put(a, NAME, contents);
+        awaitChunks(b, 10);
+        kill(b);
+
+        final Peer restarted = start("b");
+        awaitFile(NAME, contents, restarted);
+        assertTrue(restarted.counter("bytes-received") < 8 * CHUNK);
+    }
+
+    @Test
+    void shouldConvergeWhenTwoNodesPutTheSameName()
+    {
+        final Peer a = start("a");
+        final Peer b = start("b");
+        final Peer c = start("c");
+        for (int i = 0; i < 4; i++)
+        {
+            final List<CompletableFuture<Receipt>> receipts =
+                List.of(put(a, NAME, contents(2 * CHUNK)), put(b, NAME, contents(2 * CHUNK)));
+            receipts.forEach(receipt -> assertEquals(3, get(receipt).memberCount()));
+            assertHas(NAME, read(a.path(NAME)), b, c);
+        }
+        await(() -> c.files(".data").size() == 1, "the deletion of the other versions");
+    }
+
+    @Test
+    void shouldReplaceVersionFromClockThatIsAhead()
+    {
+        final Peer a = start("a");
+        final Peer b = start("b");
+        a.host().clock().skewUs(900_000);
+        get(put(a, NAME, contents(1)));
+        final byte[] second = contents(2);
+
+        get(put(b, NAME, second));
+        assertHas(NAME, second, a, b);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldPublishNothingIfSourceChangesWhileItIsRead(final boolean keepsTime) throws IOException
+    {
+        final Peer a = start("a");
+        final Path source = Files.write(simulation.directory().resolve("source"), new byte[2 * CHUNK]);
+        // A time in the future always counts as recent, however slowly this test runs.
+        final FileTime time = FileTime.fromMillis(keepsTime ? System.currentTimeMillis() + 3_600_000 : 0);
+        Files.setLastModifiedTime(source, time);
+        a.disk().hang(Duration.ofMillis(100));
+        simulation.network().schedule(Duration.ofMillis(50).toNanos(), () ->
+        {
+            damage(source, 0);
+            assertTrue(!keepsTime || source.toFile().setLastModified(time.toMillis()));
+        });
+
+        assertFails("has changed while it was read", a.store().put(NAME, source));
+        assertEquals(List.of(), a.store().list());
+        assertEquals(List.of(), a.files(".tmp"));
+    }
+
+    @Test
+    void shouldPublishNothingIfStreamFails() throws IOException
+    {
+        final Peer a = start("a");
+        final InputStream closed = InputStream.nullInputStream();
+        closed.close();
+
+        assertFails(UncheckedIOException.class,
+            a.store().put(NAME, new SequenceInputStream(new ByteArrayInputStream(new byte[CHUNK + 1]), closed)));
+        assertEquals(List.of(), a.store().list());
+        assertEquals(List.of(), a.files(".tmp"));
+    }
+
+    @Test
+    void shouldRejectDamagedChunkAndRepairItsHolder()
+    {
+        final Peer a = start("a");
+        final Peer b = start("b");
+        final byte[] contents = contents(3 * CHUNK);
+        get(put(a, NAME, contents));
+        kill(b);
+        damage(a.path(NAME), CHUNK + 5);
+
+        final Peer c = start("c");
+        await(() -> c.hasNotice(FILE_UNAVAILABLE) && a.hasNotice(FILE_DAMAGED), "the conditions");
+        assertThrows(NotSyncedException.class, () -> a.store().get(NAME, Duration.ZERO));
+        assertThrows(NotSyncedException.class, () -> c.store().get(NAME, Duration.ZERO));
+        awaitFile(NAME, contents, start("b"), a, c);
+    }
+
+    @Test
+    void shouldFailReceiptWithMemberThatFindsNoHolder()
+    {
+        final Peer a = throttle(start("a"));
+        final Peer b = start("b");
+        final CompletableFuture<Receipt> receipt = put(a, NAME, contents(12 * CHUNK));
+        awaitChunks(b, 1);
+        damage(a.path(NAME), 11 * CHUNK);
+
+        assertFails("Member b: No reachable member supplies the missing chunks.", receipt);
+        assertTrue(b.hasNotice(FILE_UNAVAILABLE));
+    }
+
+    @Test
+    void shouldRepairDamageThatReaderFinds() throws IOException
+    {
+        final Peer a = start("a");
+        final Peer b = start("b");
+        final byte[] contents = contents(3 * CHUNK);
+        get(put(a, NAME, contents));
+        damage(b.path(NAME), 2 * CHUNK);
+
+        try (OpenFile file = b.store().open(NAME, LONG).orElseThrow())
+        {
+            assertThrows(IOException.class, file.stream(0)::readAllBytes);
+        }
+        awaitFile(NAME, contents, b);
+    }
+
+    @Test
+    void shouldNotReuseDamagedChunk()
+    {
+        final Peer a = start("a");
+        final Peer b = start("b");
+        final byte[] contents = contents(3 * CHUNK);
+        get(put(a, NAME, contents));
+        damage(b.path(NAME), 0);
+
+        get(put(a, NAME, contents));
+        assertHas(NAME, contents, b);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"chunk", "manifest", "appended", "deleted"})
+    void shouldRepairDamageFromBeforeRestart(final String kind) throws IOException
+    {
+        final Peer a = start("a");
+        final Peer b = start("b");
+        final byte[] contents = contents(3 * CHUNK);
+        get(put(a, NAME, contents));
+        final Path data = b.path(NAME);
+        kill(b);
+        switch (kind)
+        {
+            case "chunk" -> damage(data, CHUNK);
+            case "manifest" -> damage(b.files(".manifest").getFirst(), 70);
+            case "appended" -> damage(data, contents.length);
+            default -> Files.delete(data);
+        }
+
+        final Peer restarted = start("b");
+        restarted.store().get(NAME);
+        assertHas(NAME, contents, restarted);
+        assertTrue(restarted.hasNotice(FILE_DAMAGED) || !kind.equals("manifest"));
+    }
+
+    @Test
+    void shouldFailReceiptWithMemberWhoseDiskIsFull()
+    {
+        final Peer a = throttle(start("a"));
+        final Peer b = start("b");
+        final Peer c = start("c");
+        final byte[] first = contents(10);
+        final byte[] second = contents(8 * CHUNK);
+        get(put(a, NAME, first));
+        final CompletableFuture<Receipt> receipt = put(a, NAME, second);
+        awaitChunks(b, 1);
+        b.disk().fill(Duration.ofSeconds(10));
+
+        final String message = assertFails(NotConfirmedException.class, receipt).getMessage();
+        assertTrue(message.contains("Member b: ") && message.contains("No space left"), message);
+        assertTrue(b.hasNotice(FILE_DISK_FAILED));
+        assertHas(NAME, first, b);
+        assertHas(NAME, second, a, c);
+        assertFails(UncheckedIOException.class, put(b, "other", first));
+
+        awaitFile(NAME, second, b);
+        assertFalse(b.hasNotice(FILE_DISK_FAILED));
+        assertEquals(1, a.store().list().size());
+    }
+
+    @Test
+    void shouldFailReceiptWithMemberWhoseDiskHangs()
+    {
+        final Peer a = start("a");
+        final Peer b = start("b");
+        b.disk().hang(Duration.ofSeconds(70));
+        final byte[] contents = contents(10);
+
+        assertFails("Member b: It has made no progress", put(a, NAME, contents));
+        awaitFile(NAME, contents, b);
+    }
+
+    @Test
+    void shouldKeepConfirmedFilesAndRemovalsWhenAllNodesLosePower()
+    {
+        final Peer a = start("a");
+        final Peer b = start("b");
+        final byte[] contents = contents(2 * CHUNK);
+        get(put(a, "removed", contents(1)));
+        get(put(a, NAME, contents));
+        get(a.store().remove("removed"));
+        final String version = a.store().list().getFirst().version();
+        kill(a, b);
+        a.disk().losePower();
+        b.disk().losePower();
+
+        for (final String holder : List.of("a", "b"))
+        {
+            final Peer empty = start("after-" + holder);
+            final Peer restarted = start(holder);
+            awaitFile(NAME, contents, restarted, empty);
+            assertEquals(List.of(version), empty.store().list().stream().map(file -> file.version()).toList());
+            kill(empty, restarted);
+        }
+    }
+
+    @Test
+    void shouldLetOutdatedDirectoryLose()
+    {
+        final Peer a = start("a");
+        final Peer b = start("b");
+        final byte[] first = contents(1);
+        final byte[] second = contents(2);
+        get(put(a, NAME, first));
+        get(put(a, "removed", first));
+        kill(b);
+        get(put(a, NAME, second));
+        get(a.store().remove("removed"));
+        kill(a);
+
+        final Peer outdated = start("b");
+        awaitFile(NAME, first, outdated);
+        final Peer recent = start("a");
+        awaitFile(NAME, second, outdated, recent);
+        await(() -> outdated.store().get("removed").isEmpty(), "the removal");
+        assertEquals(Optional.empty(), start("c").store().get("removed"));
+    }
+
+    @Test
+    void shouldDeleteRemovalAfterThirtyDays()
+    {
+        final Peer a = start("a");
+        get(a.store().remove(NAME));
+        assertEquals(1, a.files(".manifest").size());
+
+        a.host().clock().skewUs(Duration.ofDays(31).toNanos() / 1_000);
+        await(() -> a.files(".manifest").isEmpty(), "the expiry");
+    }
+
+    /** Inverts a byte, or appends a byte at the end of the file. */
+    private static void damage(final Path path, final long position)
+    {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw"))
+        {
+            file.seek(position);
+            final int value = file.read();
+            file.seek(position);
+            file.write(~value);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+}
