@@ -103,7 +103,7 @@ public final class StatusPage
     {
         try (EngineStatus status = EngineStatus.open(directory))
         {
-            return Inventory.of(status, clock.time());
+            return Inventory.of(status, clock.time()) + Inventory.ofTables(directory, status);
         }
         catch (final IOException ignore)
         {

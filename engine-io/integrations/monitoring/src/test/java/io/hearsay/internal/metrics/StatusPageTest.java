@@ -1,5 +1,6 @@
 package io.hearsay.internal.metrics;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +16,10 @@ import java.util.stream.IntStream;
 
 import com.sun.net.httpserver.HttpServer;
 import io.hearsay.ClearCause;
+import io.hearsay.FileInfo;
+import io.hearsay.FileStore;
+import io.hearsay.Hearsay;
+import io.hearsay.Role;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.counters.Condition;
@@ -70,6 +75,33 @@ class StatusPageTest
 
             assertTrue(page.contains("class=\"good\">2 of 2 members alive; no messages lost</h1>"), page);
             assertEquals(2, Pattern.compile("class=\"state good\"[^>]*>ready</td>").matcher(page).results().count());
+        }
+    }
+
+    @Test
+    void shouldShowHoldersOfFilesAndRoles() throws Exception
+    {
+        try (Hearsay node = TestEngines.builder(directory.resolve("a")).nodeName("a").build().start();
+            MetricsServer server = MetricsServer.start(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), GossipEngine.of(node).directory(),
+                SystemEpochClock.INSTANCE, (error) -> {}))
+        {
+            final Role role = node.role("<i>feed");
+            final FileStore store = node.files("models", directory.resolve("files"));
+            store.put("<b>ranking", new ByteArrayInputStream(new byte[5])).get();
+            final FileInfo file = store.list().getFirst();
+            final StatusPage status = new StatusPage(GossipEngine.of(node).directory(), SystemEpochClock.INSTANCE);
+            Await.until(() -> role.isHeld() && status.inventory().contains("role\t<i>feed\ta\t"), "the role");
+            assertTrue(status.inventory().contains("file\tmodels\t<b>ranking\t" + file.version() + "\t" +
+                file.writtenAt().toEpochMilli() + "\t5\ta\t\t\n"), status::inventory);
+
+            final String page = render(Chromium.find(), "http://127.0.0.1:" + server.port() + "/");
+
+            for (final String cell : List.of(
+                "name\">&lt;b&gt;ranking", "on\">a", "role\">&lt;i&gt;feed", "holder\">a"))
+            {
+                assertTrue(page.contains("data-label=\"" + cell + "</td>"), page);
+            }
         }
     }
 
