@@ -25,6 +25,7 @@ import io.hearsay.OpenFile;
 import io.hearsay.Receipt;
 import io.hearsay.StoredFile;
 import io.hearsay.TableFullException;
+import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.test.TestCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -178,6 +179,7 @@ class FileStoreTest extends FileFixture
     @Test
     void shouldTransferOnlyChangedChunks()
     {
+        simulation.network().defaultLink(SimulatedLink.LAN); // Reordering would add retransmissions.
         final Peer a = start("a");
         final Peer b = start("b");
         final byte[] first = contents(16 * CHUNK);

@@ -53,6 +53,11 @@ final class Announcer
         return mayWrite.getAsBoolean();
     }
 
+    boolean isGuest()
+    {
+        return isGuest;
+    }
+
     /** Announces that this holder has the store open and is making progress. */
     CompletableFuture<Receipt> announceHolder()
     {

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class ChunkClient
 {
-    static final int MAX_IN_FLIGHT_PER_HOLDER = 4;
+    static final int MAX_IN_FLIGHT_PER_HOLDER = 2;
 
-    private static final int MAX_IN_FLIGHT = 8;
+    private static final int MAX_IN_FLIGHT = 4;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     /** After this time, a request holds up only its own holder, and its chunk may be requested from another. */
     private static final long OVERDUE_NS = TimeUnit.SECONDS.toNanos(2);

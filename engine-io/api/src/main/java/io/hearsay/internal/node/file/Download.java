@@ -241,7 +241,7 @@ final class Download
             {
                 continue;
             }
-            final int limit = source.peer.isComplete ? completeHolderLimit : 2;
+            final int limit = source.peer.isComplete ? completeHolderLimit : ChunkClient.MAX_IN_FLIGHT_PER_HOLDER;
             boolean isUseful = true;
             while (isUseful && client.hasCapacity(source.peer.id, limit, nowNs))
             {
@@ -294,19 +294,25 @@ final class Download
         {
             return false;
         }
-        int index = -1;
         if (source.peer.isComplete)
         {
             final BitSet rare = (BitSet)choice.clone();
             sources.stream().filter(other -> !other.peer.isComplete).forEach(other -> rare.andNot(other.chunks));
+            final int next = rare.nextSetBit(stripeStart);
+            if (next >= 0 && next < stripeEnd)
+            {
+                send(source, ChunkRequest.CHUNK, next, nowNs);
+                return true;
+            }
+            // The other stripes arrive through their downloaders. Only an idle download burdens the only full copy.
+            if (sources.stream().filter(other -> other.peer.isComplete).count() == 1 &&
+                !client.requested(manifest.version(), false, nowNs).isEmpty())
+            {
+                return false;
+            }
             choice = rare.isEmpty() ? choice : rare;
-            index = rare.nextSetBit(stripeStart);
         }
-        if (index < 0 || index >= stripeEnd)
-        {
-            index = choice.nextSetBit(random.nextInt(choice.length()));
-        }
-        send(source, ChunkRequest.CHUNK, index, nowNs);
+        send(source, ChunkRequest.CHUNK, choice.nextSetBit(random.nextInt(choice.length())), nowNs);
         return true;
     }
 

@@ -24,8 +24,8 @@ import static io.hearsay.internal.node.file.Manifest.HASH_LENGTH;
 @NullMarked
 final class Replica implements StoredFile
 {
-    /** Limits the time for which the final sync blocks the agent. */
-    private static final int CHUNKS_PER_SYNC = 1_024;
+    /** Lets the disk work during the transfer, and limits the time for which the final sync blocks the agent. */
+    private static final int CHUNKS_PER_SYNC = 64;
 
     private final StoreDirectory directory;
     private final Manifest manifest;

@@ -285,6 +285,7 @@ final class StoreAgent
             if (upload != null)
             {
                 requireSpaceFor(name);
+                requireKeeper(name);
                 store.directory().commit(upload, manifest);
             }
             write = announcer.announce(manifest);
@@ -311,6 +312,15 @@ final class StoreAgent
         }
         final PendingReceipt receipt = new PendingReceipt(manifest, host.nanoTime(), future);
         whenConfirmed(write, receipt, () -> await(receipt));
+    }
+
+    private void requireKeeper(final String name)
+    {
+        if (announcer.isGuest() && catalog.holders().stream().allMatch(Holder::isGuest))
+        {
+            throw new IllegalStateException("Cannot put the " + store.describe(name) + ", because no member has the " +
+                "store open to keep it. Check the store's name, or start an application that opens the store.");
+        }
     }
 
     /** Describes a put that has published nothing. Thread-safe. */
