@@ -36,12 +36,14 @@ public final class HearsayCommand implements Runnable, ProcessContext.Owner
     private static final List<Class<?>> SUBCOMMANDS = List.of(
         NodeCommand.class, GatewayCommand.class, KeygenCommand.class, KeysCommand.class,
         PublishCommand.class, SendCommand.class, TailCommand.class, TopicsCommand.class, TableCommand.class,
+        FileCommand.class,
         MembersCommand.class, StatCommand.class, RowCommand.Peers.class, RowCommand.Origins.class,
         RowCommand.Clients.class, LatencyCommand.class, ErrorsCommand.class, MetricsCommand.class,
         JournalCommand.class);
     private static final String REPLACEMENT_CHARACTER = "\ufffd";
-    private static final Set<String> WRITING_COMMANDS =
-        Set.of("hearsay table put", "hearsay table remove", "hearsay table import", "hearsay publish", "hearsay send");
+    private static final Set<String> WRITING_COMMANDS = Set.of(
+        "hearsay table put", "hearsay table remove", "hearsay table import", "hearsay file put", "hearsay file remove",
+        "hearsay publish", "hearsay send");
 
     @Spec
     private CommandSpec spec;
