@@ -94,6 +94,8 @@ final class GatewayCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException
     {
+        // A node logs its events, which should look like the other lines of a command.
+        System.getProperties().putIfAbsent("java.util.logging.SimpleFormatter.format", "hearsay: %5$s%6$s%n");
         final PrintWriter err = spec.commandLine().getErr();
         final ErrorPrinter errors = new ErrorPrinter(err);
         final Gateway.Options options = options();

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.TestCa;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,33 @@ class HearsayJarCheck
             assertNotNull(jar.getEntry("org/slf4j/LoggerFactory.class"));
             assertNull(jar.getEntry("META-INF/services/org.slf4j.spi.SLF4JServiceProvider"));
         }
+    }
+
+    @Test
+    void shouldNotConflictWithTheNettyOfAnApplication() throws IOException
+    {
+        try (JarFile jar = new JarFile(JAR.toFile()))
+        {
+            assertTrue(jar.stream().noneMatch(entry -> entry.getName().startsWith("io/netty/")));
+        }
+    }
+
+    @Tag("ci")
+    @Test
+    void shouldServeHttpWithTheRelocatedNetty(@TempDir final Path directory) throws IOException
+    {
+        final Path token = directory.resolve("token");
+        TestCa.write(token, "0123456789abcdef");
+        final List<String> command = List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-jar", JAR.toString(), "gateway",
+            "--insecure", "--bind", "127.0.0.1:0", "--dir", directory.resolve("node").toString(),
+            "--listen", "127.0.0.1:0", "--token-file", token.toString());
+
+        final String line = processes.fork(command, (builder) -> {}).errorReader(UTF_8).lines()
+            .filter((text) -> !text.startsWith("hearsay: ") || text.contains(" listening ")).findFirst().orElseThrow();
+
+        assertTrue(line.startsWith("hearsay: gateway listening at http://"), line);
+        assertEquals(401, status(URI.create(line.split("[ ,]")[4] + "/v1/members")));
     }
 
     @Tag("ci")

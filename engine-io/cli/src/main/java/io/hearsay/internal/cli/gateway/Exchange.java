@@ -25,6 +25,7 @@ import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -56,7 +57,11 @@ final class Exchange
     private static final AsciiString NO_SNIFF = AsciiString.cached("nosniff");
     private static final int CHUNK_LENGTH = 32 * 1_024;
 
-    private final HttpHeaders headers = DefaultHttpHeadersFactory.headersFactory().newHeaders();
+    /** Checks only the values, because all names are constants. */
+    private static final HttpHeadersFactory HEADERS =
+        DefaultHttpHeadersFactory.headersFactory().withNameValidation(false);
+
+    private final HttpHeaders headers = HEADERS.newHeaders();
     private final List<Runnable> endActions = new ArrayList<>(1);
 
     /** Long arrays are copied only as the client reads, because thousands of streams can share one message. */

@@ -128,6 +128,11 @@ final class Router
     /** Decodes a string that has one character for each byte. A lenient decoder would merge different names. */
     private static String asUtf8(final String bytes)
     {
+        if (isAscii(bytes))
+        {
+            return bytes;
+        }
+
         try
         {
             return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.getBytes(ISO_8859_1))).toString();
@@ -136,5 +141,17 @@ final class Router
         {
             throw Problem.invalid("The URL contains bytes that are not UTF-8. Percent-encode each name from UTF-8.");
         }
+    }
+
+    private static boolean isAscii(final String text)
+    {
+        for (int i = 0; i < text.length(); i++)
+        {
+            if (text.charAt(i) > 0x7F)
+            {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -24,6 +24,9 @@ final class TableResource
     private static final String KEY_PATH = "/v1/tables/{table}/{key}";
     private static final int MAX_CACHED_TABLES = 1_024;
 
+    /** The gateway never modifies a value, so the node may cache it instead of copying it for each read. */
+    private static final Codec<byte[]> SHARED_BYTES = Codec.ofImmutable(bytes -> bytes, bytes -> bytes);
+
     private final Map<String, Table<byte[]>> tables = new ConcurrentHashMap<>();
     private final EphemeralEntries ephemeralEntries = new EphemeralEntries();
     private final Hearsay node;
@@ -56,7 +59,7 @@ final class TableResource
         {
             tables.clear();
         }
-        return tables.computeIfAbsent(request.name(), name -> node.table(name, Codec.bytes()));
+        return tables.computeIfAbsent(request.name(), name -> node.table(name, SHARED_BYTES));
     }
 
     private void get(final Request request, final Exchange exchange)
