@@ -228,6 +228,11 @@ final class Candidate implements Role
         if (stage == Stage.CLAIMING || stage == Stage.FENCING)
         {
             continueClaim(election, incarnation, isFirst, nowNs);
+            if (stage == Stage.HOLDING)
+            {
+                requestStep.run(); // The listeners need not wait for the announcement of the term.
+                return true;
+            }
         }
         if (stage != Stage.HOLDING)
         {
@@ -252,6 +257,7 @@ final class Candidate implements Role
                 current.leaseEndNs = leaseEndNs;
             }
             listeners.publish(election.state(true, current.incarnation.nodeId(), current.term));
+            election.removeAbandonedClaims(id);
             return;
         }
 
@@ -313,7 +319,6 @@ final class Candidate implements Role
         stage = Stage.HOLDING;
         heartbeatDueNs = nowNs;
         listeners.publish(election.state(true, incarnation.nodeId(), term));
-        election.removeAbandonedClaims(id);
     }
 
     /** Makes the entries match the stage. The offer goes first, so that a resigned holder is not elected again. */

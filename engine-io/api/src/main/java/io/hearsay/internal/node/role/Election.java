@@ -53,6 +53,7 @@ final class Election
         private boolean isReachable;
         private boolean hasEnded;
         private boolean isLive;
+        private boolean isRemoved;
 
         Claimant(final String id)
         {
@@ -69,7 +70,9 @@ final class Election
                 claim = Objects.requireNonNullElse(Claim.parse(entry.value()), NO_CLAIM);
                 expiryNs = nowNs + timeoutNs() * 14 / 10;
                 hasEnded = false;
+                isRemoved = false;
             }
+            isRemoved |= entry == null;
             if (entry == null || claim == NO_CLAIM)
             {
                 isLive = false;
@@ -202,7 +205,11 @@ final class Election
     {
         for (final Claimant claimant : others(id, false))
         {
-            table.remove(RoleTable.claimKey(claimant.id, role));
+            if (!claimant.isRemoved)
+            {
+                claimant.isRemoved = true;
+                table.remove(RoleTable.claimKey(claimant.id, role));
+            }
         }
     }
 
