@@ -33,6 +33,7 @@ class FeatureGuideTest
         "MEMBERSHIP.md, b {role=pricing}, a {role=pricing}",
         "ROLES.md, Running the feed in term, Standing by for a",
         "COUNTERS.md, Accepted request, Accepted request",
+        "FILES.md, ranking-b has 5000000 bytes, ranking-a has 5000000 bytes",
         "CACHES.md, last changed by, last changed by",
     })
     void shouldRunFirstProgram(final String guide, final String outputOfA, final String outputOfB)
