@@ -310,7 +310,10 @@ final class Download
             {
                 return false;
             }
-            choice = rare.isEmpty() ? choice : rare;
+            if (!rare.isEmpty())
+            {
+                choice = rare;
+            }
         }
         send(source, ChunkRequest.CHUNK, choice.nextSetBit(random.nextInt(choice.length())), nowNs);
         return true;
