@@ -11,6 +11,7 @@ import io.hearsay.perf.defaults.TablesRig;
 import io.hearsay.perf.defaults.TransportRig;
 import io.hearsay.perf.files.FileFanOutRig;
 import io.hearsay.perf.files.FilesRig;
+import io.hearsay.perf.gateway.GatewayRig;
 import io.hearsay.perf.link.FaultyMemberRig;
 import io.hearsay.perf.link.ShapedClusterRig;
 import io.hearsay.perf.link.ShapedLinkRig;
@@ -52,9 +53,9 @@ public final class Benchmarks
 {
     private static final List<Rig> RIGS = List.of(
         new CachesRig(), new CliRig(), new CoordinationRig(), new CycleTimesRig(), new DefaultsRig(), new ExchangeRig(),
-        new FaultyMemberRig(), new FileFanOutRig(), new FilesRig(), new GrowthRig(), new HeadToHeadRig(),
-        new JournalRig(), new MemoryRig(), new OneWayRig(), new RegressionRig(), new ScaleRig(), new ShapedClusterRig(),
-        new ShapedLinkRig(), new TablesRig(), new TransportRig());
+        new FaultyMemberRig(), new FileFanOutRig(), new FilesRig(), new GatewayRig(), new GrowthRig(),
+        new HeadToHeadRig(), new JournalRig(), new MemoryRig(), new OneWayRig(), new RegressionRig(), new ScaleRig(),
+        new ShapedClusterRig(), new ShapedLinkRig(), new TablesRig(), new TransportRig());
     private static final String SHORT = "short";
     private static final Map<String, String[]> SHORT_PARAMETERS = Map.of(
         "algorithm", new String[]{"AES_256_OCB"},

@@ -21,13 +21,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(240)
 class DefaultsRigTest
 {
-    private static final String FLOODS = "flood,json,1k,threads,topics,open-requests,64k,1m";
+    private static final String FLOODS =
+        "flood,json,1k,threads,virtual-threads,topics,open-requests,open-receipts,unsubscribed,64k,1m,16m";
 
     @ParameterizedTest
     @ValueSource(strings = {"hearsay", "jgroups"})
     void shouldMeasureEveryWorkloadInThreeProcesses(final String system) throws IOException
     {
-        final Results results = run(system, FLOODS + ",request-1m,request,put,echo,one-way,idle");
+        final Results results = run(system, FLOODS + ",request-1m,receipt,request,put,echo,one-way,idle");
 
         for (final Workload workload : Workload.values())
         {

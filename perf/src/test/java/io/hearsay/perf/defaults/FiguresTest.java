@@ -46,6 +46,19 @@ class FiguresTest
         assertEquals(List.of("| put | p50 µs | 5 (4–6) | 2 |", "| put | p50 µs | 2 |"), report("a", "b"));
     }
 
+    @Test
+    void shouldCompareEachContenderWithTheLast()
+    {
+        add(Figure.NANOS, "a", 8);
+        add(Figure.NANOS, "b", 2);
+        add(Figure.NANOS, "peer", 4);
+        final Results results = new Results();
+
+        figures.reportAgainstLast(results);
+
+        assertEquals(List.of(2.0, 0.5), results.rows().stream().map(row -> row.metric("ratio")).toList());
+    }
+
     private void add(final Figure figure, final String contender, final double... values)
     {
         Arrays.stream(values).forEach(value -> figures.add("put", figure, contender, value));
