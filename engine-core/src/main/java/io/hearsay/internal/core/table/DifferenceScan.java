@@ -8,8 +8,8 @@ import org.agrona.DirectBuffer;
  * values that the requester has seen in the buckets that differ. The requester deletes what it has beyond those keys.
  * <p>
  * The scan reads the log, whose records are adjacent in memory. A record that is replaced or relocated reappears at the
- * head, so the scan has visited every key once it reaches the head. If writes keep the head out of reach, the scan finds
- * the remaining records through the index instead, which takes one pass however fast they change.
+ * head, so the scan has visited every key once it reaches the head. If writes keep the head out of reach, the scan
+ * finds the remaining records through the index instead, which takes one pass however fast they change.
  */
 public final class DifferenceScan
 {

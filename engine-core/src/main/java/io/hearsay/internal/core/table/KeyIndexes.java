@@ -118,7 +118,10 @@ final class KeyIndexes
         }
         if (query.keys == null)
         {
-            index = index == null ? add(query.name, reader) : index;
+            if (index == null)
+            {
+                index = add(query.name, reader);
+            }
             query.keys = index == null ? null : index.keys;
             query.head = head;
         }

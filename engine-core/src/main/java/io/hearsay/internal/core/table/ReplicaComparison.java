@@ -7,8 +7,8 @@ import java.util.function.LongPredicate;
  * <p>
  * Writes in flight make both the vectors and the buckets differ, for as long as their backlog lasts. One round is
  * therefore the <em>baseline</em>, and the comparison waits until each replica has all the writes that the other had in
- * that round. Writes that stop arriving have been lost. Once all have arrived, a bucket that still has the difference of
- * the baseline contains a divergence. If there is no such bucket, that round becomes the next baseline.
+ * that round. Writes that stop arriving have been lost. Once all have arrived, a bucket that still has the difference
+ * of the baseline contains a divergence. If there is no such bucket, that round becomes the next baseline.
  * <p>
  * The replicas agree once the first baseline is covered and each bucket has been equal in some round. Concurrent writes
  * can delay either verdict, but cannot cause it.

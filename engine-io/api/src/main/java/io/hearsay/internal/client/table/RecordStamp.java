@@ -4,12 +4,14 @@ import io.hearsay.internal.client.connection.Attachment;
 import io.hearsay.internal.client.connection.ClientConnection;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.shm.ReadStamp;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Identifies the table record from which a client has read a value. The value is current until the engine replaces,
  * hides or moves the record, or the client reattaches. It is not known to be current while the client has a pending
  * write to a key in the same slot.
  */
+@NullMarked
 record RecordStamp(
     Attachment attachment,
     ClientConnection connection,

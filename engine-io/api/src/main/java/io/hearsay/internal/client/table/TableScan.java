@@ -1,5 +1,7 @@
 package io.hearsay.internal.client.table;
 
+import java.util.Objects;
+
 import io.hearsay.Change;
 import io.hearsay.engine.ChangeHandler;
 import io.hearsay.internal.core.table.EntryFlyweight;
@@ -13,11 +15,14 @@ import io.hearsay.internal.core.table.TableReader;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Int2IntHashMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Visits the values of a table as a client sees them, which includes the client's pending writes. Repeated scans reuse
  * their buffers. Not thread-safe.
  */
+@NullMarked
 final class TableScan
 {
     private static final ChangeHandler IGNORE = (buffer, keyOffset, keyLength, valueOffset, valueLength) -> {};
@@ -44,17 +49,18 @@ final class TableScan
     private int keysEnd;
     private final CountQuery countQuery;
 
-    /** The state of the client when the scan began. */
-    private TableReader reader;
-    private PendingWrites pendingWrites;
+    /** Is null before the first scan. */
+    private @Nullable Source source;
     private long nodeId;
-    private int generation;
-
-    private TableIterator iterator;
     private boolean isActive;
 
     /** Serves the scans that a handler of this scan starts. */
-    private TableScan nested;
+    private @Nullable TableScan nested;
+
+    /** The replica that the client was reading when the scan began, and the writes that it had yet to apply. */
+    private record Source(TableReader reader, TableIterator iterator, PendingWrites pendingWrites, int generation)
+    {
+    }
 
     /** Counts the stored keys, and corrects the result for the pending writes. */
     private final class CountQuery extends KeyQuery
@@ -76,7 +82,7 @@ final class TableScan
                 final boolean isStored = sorted.contains(
                     writes.byteArray(), ClientEntry.keyOffset(writes, entry), EntryFlyweight.keyLength(writes, entry),
                     nowUs);
-                count += (pendingWrites.isRemoval(writes, entry) ? 0 : 1) - (isStored ? 1 : 0);
+                count += (isRemoval(write) ? 0 : 1) - (isStored ? 1 : 0);
             }
             return true;
         }
@@ -106,20 +112,19 @@ final class TableScan
         }
 
         prefix.set(keyPrefix, prefixOffset, prefixLength);
-        if (access.source() != reader)
+        if (source == null || source.reader != access.source() || source.pendingWrites != access.unappliedWrites())
         {
-            reader = access.source();
-            iterator = new TableIterator(reader, prefix);
+            source = new Source(
+                access.source(), new TableIterator(access.source(), prefix), access.unappliedWrites(),
+                access.generation());
         }
-        pendingWrites = access.unappliedWrites();
         nodeId = access.connection().nodeId();
-        generation = access.generation();
         if (end > 0)
         {
             lastByHash.clear();
             end = 0;
         }
-        pendingWrites.forEach(scratch, onPendingWrite);
+        source.pendingWrites.forEach(scratch, onPendingWrite);
         return this;
     }
 
@@ -135,7 +140,7 @@ final class TableScan
         try
         {
             keysEnd = 0;
-            final boolean hasKeys = usesSortedKeys && feed.run(prefix.begin(keyQuery), generation);
+            final boolean hasKeys = usesSortedKeys && feed.run(prefix.begin(keyQuery), source().generation);
             return (hasKeys ? visitKeys(handler) : visitTable(Integer.MAX_VALUE, handler)) + visitPending(handler);
         }
         finally
@@ -151,7 +156,7 @@ final class TableScan
         for (int write = 0; write < end; write = nextWrite(write))
         {
             final int entry = write + ENTRY_OFFSET;
-            if (pendingWrites.isRemoval(writes, entry))
+            if (isRemoval(write))
             {
                 handler.onRemove(
                     writes, ClientEntry.keyOffset(writes, entry), EntryFlyweight.keyLength(writes, entry),
@@ -163,14 +168,15 @@ final class TableScan
     /** Counts the values of a scan without a prefix. With a limit, a scan is faster than sorting the keys. */
     int count(final int limit)
     {
-        if (limit == Integer.MAX_VALUE && feed.run(countQuery, generation))
+        if (limit == Integer.MAX_VALUE && feed.run(countQuery, source().generation))
         {
             return countQuery.count;
         }
         return visitTable(limit, IGNORE) + visitPending(IGNORE);
     }
 
-    private Object onKey(final byte[] bytes, final int offset, final int length, final Object attachment)
+    private @Nullable Object onKey(
+        final byte[] bytes, final int offset, final int length, final @Nullable Object attachment)
     {
         keys.putInt(keysEnd, length);
         keys.putBytes(keysEnd + Integer.BYTES, bytes, offset, length);
@@ -180,6 +186,7 @@ final class TableScan
 
     private int visitKeys(final ChangeHandler handler)
     {
+        final TableReader reader = source().reader;
         int count = 0;
         for (int key = 0; key < keysEnd; key += Integer.BYTES + keys.getInt(key))
         {
@@ -198,6 +205,8 @@ final class TableScan
 
     private int visitTable(final int limit, final ChangeHandler handler)
     {
+        final TableReader reader = source().reader;
+        final TableIterator iterator = source().iterator;
         int count = 0;
         iterator.reset();
         while (count < limit && iterator.next())
@@ -217,7 +226,7 @@ final class TableScan
         int count = 0;
         for (int write = 0; write < end; write = nextWrite(write))
         {
-            if (!pendingWrites.isRemoval(writes, write + ENTRY_OFFSET))
+            if (!isRemoval(write))
             {
                 count++;
                 header.onPending(writes, write + ENTRY_OFFSET, nodeId);
@@ -225,6 +234,16 @@ final class TableScan
             }
         }
         return count;
+    }
+
+    private Source source()
+    {
+        return Objects.requireNonNull(source);
+    }
+
+    private boolean isRemoval(final int write)
+    {
+        return source().pendingWrites.isRemoval(writes, write + ENTRY_OFFSET);
     }
 
     private int nextWrite(final int write)

@@ -245,7 +245,8 @@ public final class NodeTable<V> implements Table<V>
         final List<Encoded> encoded = new ArrayList<>(entries.size());
         final int maxLength = client.isStarted() ? client.tables().open(name).maxDataLength() : Integer.MAX_VALUE;
         final MutableReference<String> current = new MutableReference<>();
-        final Supplier<String> subject = () -> "the value of key " + quote(current.get()) + " in table \"" + name + "\"";
+        final Supplier<String> subject =
+            () -> "the value of key " + quote(current.get()) + " in table \"" + name + "\"";
         final Encoding<V> named = new Encoding<>(encoding.codec(), subject);
         // An application's codec may return an array that it reuses for the next value.
         final boolean mustCopy = encoding.codec() != Codec.text() && encoding.codec() != Codec.bytes();

@@ -83,8 +83,8 @@ public final class TableCache
     }
 
     /**
-     * A value in the cache. The table's sorted keys can still refer to it after its eviction, so the eviction clears its
-     * fields, and every reader must expect null.
+     * A value in the cache. The table's sorted keys can still refer to it after its eviction, so the eviction clears
+     * its fields, and every reader must expect null.
      */
     static final class Cached<V>
     {

@@ -198,10 +198,14 @@ final class TableReads<V>
     {
         initialCopy.await(name);
         final SortedMap<String, byte[]> writes = new TreeMap<>();
-        final ChangeHandler handler = (buffer, keyOffset, keyLength, valueOffset, valueLength) -> writes.put(
-            buffer.getStringWithoutLengthUtf8(keyOffset, keyLength),
-            valueLength == ChangeHandler.REMOVED ?
-                EntryCopy.REMOVED : Encoding.copy(buffer, valueOffset, includesValues ? valueLength : 0));
+        final ChangeHandler handler = (buffer, keyOffset, keyLength, valueOffset, valueLength) ->
+        {
+            final int copiedLength = includesValues ? valueLength : 0;
+            writes.put(
+                buffer.getStringWithoutLengthUtf8(keyOffset, keyLength),
+                valueLength == ChangeHandler.REMOVED ?
+                    EntryCopy.REMOVED : Encoding.copy(buffer, valueOffset, copiedLength));
+        };
         return query(table ->
         {
             final Collector collector = new Collector(includesValues);
