@@ -50,6 +50,9 @@ public final class SortedKeys
         private long earliestUs = NO_DEADLINE;
         private int count;
 
+        /** Only keeps the compiler from removing the loads of a prefetch. */
+        private boolean prefetchResult;
+
         /** Returns the index of a key, or <code>-(insertion point) - 1</code>. */
         int indexOf(final byte[] key, final int offset, final int length)
         {
@@ -93,6 +96,17 @@ public final class SortedKeys
             final int length = prefix.length();
             return starts[index + 1] - start >= length &&
                 Arrays.equals(bytes, start, start + length, prefix.bytes(), prefix.offset(), prefix.offset() + length);
+        }
+
+        /** Touches the attachments in a short loop, in which the processor overlaps their cache misses. */
+        void prefetchAttachments(final int first)
+        {
+            boolean result = false;
+            for (int i = first; i < count; i++)
+            {
+                result |= attachments[i] instanceof Page;
+            }
+            prefetchResult = result;
         }
 
         void insert(final int index, final byte[] key, final int offset, final int length)
@@ -299,6 +313,10 @@ public final class SortedKeys
         {
             final Page page = pages.get(pageIndex);
             final boolean endsInRange = page.count > 0 && page.startsWith(page.count - 1, prefix);
+            if (endsInRange)
+            {
+                page.prefetchAttachments(first);
+            }
             for (int i = first; i < page.count; i++)
             {
                 final int start = page.starts[i];
