@@ -28,6 +28,7 @@ public final class NatsHolder
     }
 
     /** The arguments are the server's address, and the file into which the object is fetched. */
+    @SuppressWarnings("try") // The connection may throw an InterruptedException when it closes.
     public static void main(final String[] args) throws IOException, InterruptedException, JetStreamApiException
     {
         try (Connection connection = Nats.connectReconnectOnConnect(new Options.Builder().server("nats://" + args[0])
