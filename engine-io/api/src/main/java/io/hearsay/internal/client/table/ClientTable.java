@@ -561,7 +561,7 @@ public final class ClientTable implements SharedTable
 
     /**
      * Passes the pending writes to the keys with a prefix to a handler, and then the stored keys in ascending order to
-     * a visitor. Neither may use this table.
+     * a visitor, which may call {@link #find}.
      *
      * @return false if the sorted keys are unavailable, in which case the caller must discard the result and scan.
      */
@@ -569,6 +569,8 @@ public final class ClientTable implements SharedTable
         final byte[] keyPrefix, final ChangeHandler pendingHandler, final SortedKeys.Visitor visitor)
     {
         enterForQuery();
+        final ClientConnection entered = access.connection();
+        final LastReplica replica = access.last();
         try
         {
             scan.begin(access, new UnsafeBuffer(keyPrefix), 0, keyPrefix.length).forEachPending(pendingHandler);
@@ -576,7 +578,7 @@ public final class ClientTable implements SharedTable
         }
         finally
         {
-            access.exit();
+            ReplicaAccess.exit(entered, replica);
         }
     }
 

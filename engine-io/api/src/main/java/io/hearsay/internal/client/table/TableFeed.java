@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.hearsay.internal.core.table.ChangeFeed;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.NullMarked;
 public final class TableFeed
 {
     private static final int INDEX_HEAP_FRACTION = 32;
-    private static final int KEYS_PER_STEP = 1_024;
+    private static final int KEYS_PER_STEP = 512;
 
     @GuardedBy("this")
     private final ReplicaAccess access;
@@ -35,6 +37,9 @@ public final class TableFeed
     @GuardedBy("this")
     private final Map<Reference<?>, TableWatcher> watcherByOwner = new HashMap<>();
     private final ReferenceQueue<Object> unreachableOwners = new ReferenceQueue<>();
+
+    /** A monitor is unfair, so the steps of a long query take turns with the node's conductor through this lock. */
+    private final ReentrantLock turn = new ReentrantLock(true);
 
     TableFeed(final ReplicaAccess access, final NanoClock clock)
     {
@@ -109,10 +114,18 @@ public final class TableFeed
     {
         try
         {
-            KeyQuery.Status status = KeyQuery.Status.RUNNING;
+            KeyQuery.Status status = advance(query, generation);
             while (status == KeyQuery.Status.RUNNING)
             {
-                status = advance(query, generation);
+                turn.lock();
+                try
+                {
+                    status = advance(query, generation);
+                }
+                finally
+                {
+                    turn.unlock();
+                }
             }
             return status == KeyQuery.Status.FINISHED;
         }
@@ -137,6 +150,20 @@ public final class TableFeed
         finally
         {
             access.exit();
+        }
+    }
+
+    /** Runs several calls of this feed, which then wait for the steps of long queries only once. */
+    public int inOneTurn(final IntSupplier calls)
+    {
+        turn.lock();
+        try
+        {
+            return calls.getAsInt();
+        }
+        finally
+        {
+            turn.unlock();
         }
     }
 

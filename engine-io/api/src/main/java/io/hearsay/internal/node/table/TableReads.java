@@ -184,13 +184,13 @@ final class TableReads<V>
     int size()
     {
         initialCopy.await(name);
-        return query(ClientTable::size);
+        return query(reader -> reader.table().size());
     }
 
     boolean isEmpty()
     {
         initialCopy.await(name);
-        return query(ClientTable::isEmpty);
+        return query(reader -> reader.table().isEmpty());
     }
 
     /** Copies the entries with a prefix, so that no application code runs while shared memory is in use. */
@@ -206,15 +206,15 @@ final class TableReads<V>
                 valueLength == ChangeHandler.REMOVED ?
                     EntryCopy.REMOVED : Encoding.copy(buffer, valueOffset, copiedLength));
         };
-        return query(table ->
+        return query(reader ->
         {
-            final Collector collector = new Collector(includesValues);
-            if (table.forEachSorted(keyPrefix, handler, collector))
+            final Collector collector = new Collector(reader, includesValues);
+            if (reader.table().forEachSorted(keyPrefix, handler, collector))
             {
                 return collector.copy.with(writes);
             }
             writes.clear();
-            table.scan(keyPrefix, handler);
+            reader.table().scan(keyPrefix, handler);
             return new EntryCopy<V>().with(writes);
         });
     }
@@ -224,10 +224,11 @@ final class TableReads<V>
     {
         private final EntryCopy<V> copy = new EntryCopy<>();
         private final boolean includesValues;
-        private Reader reader;
+        private final Reader reader;
 
-        Collector(final boolean includesValues)
+        Collector(final Reader reader, final boolean includesValues)
         {
+            this.reader = reader;
             this.includesValues = includesValues;
         }
 
@@ -272,10 +273,6 @@ final class TableReads<V>
                 return cached;
             }
 
-            if (reader == null)
-            {
-                reader = cache.acquire(name);
-            }
             reader.key().wrap(bytes);
             final boolean isAdmitted = cached != null || isCacheable && cache.hasSpace();
             final ClientTable table = reader.table();
@@ -387,12 +384,12 @@ final class TableReads<V>
         }
     }
 
-    private <T> T query(final Function<ClientTable, T> query)
+    private <T> T query(final Function<Reader, T> query)
     {
         final Reader reader = cache.acquire(name);
         try
         {
-            final T result = query.apply(reader.table());
+            final T result = query.apply(reader);
             cache.release(reader);
             return result;
         }

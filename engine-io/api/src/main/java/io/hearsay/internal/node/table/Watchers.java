@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 import io.hearsay.Change;
 import io.hearsay.Subscription;
@@ -38,6 +39,7 @@ public final class Watchers
     /** The watches that may have events. */
     private final Queue<Watch> active = new ConcurrentLinkedQueue<>();
     private final WatchEvent event = new WatchEvent();
+    private final IntSupplier pollFeed = this::pollFeed;
     private TableFeed feed;
 
     private final class Watch
@@ -94,6 +96,11 @@ public final class Watchers
         {
             feed = client.tables().feed();
         }
+        return feed.inOneTurn(pollFeed);
+    }
+
+    private int pollFeed()
+    {
         for (Consumer<TableFeed> command = commands.poll(); command != null; command = commands.poll())
         {
             command.accept(feed);
