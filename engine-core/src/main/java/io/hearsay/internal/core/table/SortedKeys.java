@@ -114,7 +114,7 @@ public final class SortedKeys
             final int end = starts[count] + length;
             if (end > bytes.length)
             {
-                bytes = Arrays.copyOf(bytes, end + end / 2);
+                bytes = Arrays.copyOf(bytes, end + end / 4);
             }
             shift(index, 1, length);
             System.arraycopy(key, offset, bytes, starts[index], length);
@@ -157,6 +157,7 @@ public final class SortedKeys
                 upper.deadlineUs(i, deadlineUs(half + i));
                 attachments[half + i] = null;
             }
+            bytes = Arrays.copyOf(bytes, starts[half]);
             count = half;
             return upper;
         }
@@ -257,9 +258,10 @@ public final class SortedKeys
         int index = page.indexOf(key, offset, length);
         if (index < 0 && page.count == PAGE_CAPACITY)
         {
+            heapLength -= page.heapLength();
             final Page upper = page.split();
             pages.add(pageIndex + 1, upper);
-            heapLength += upper.heapLength();
+            heapLength += page.heapLength() + upper.heapLength();
             if (-index - 1 > page.count)
             {
                 index += page.count;

@@ -76,6 +76,21 @@ class TableComparisonScenarioTest
     }
 
     @Test
+    void shouldCopyTheTablesInOneSessionDuringABacklog()
+    {
+        startWithSlowMember();
+        flood(1_000);
+        final SimulatedNode joiner = cluster.add();
+        cluster.discoverAll();
+
+        flood(4_000);
+        cluster.run(15 * SECOND_NS);
+
+        assertEquals(TableClient.values(cluster.node(0)), TableClient.values(joiner));
+        assertEquals(1, cluster.since(CounterDescriptor.TABLE_SYNCS));
+    }
+
+    @Test
     void shouldSizeTheStoreOfANewNodeBeforeTheEntriesArrive()
     {
         start(0, 1);

@@ -27,7 +27,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class TableFeed
 {
-    private static final int INDEX_HEAP_FRACTION = 32;
+    private static final int INDEX_HEAP_FRACTION = 16;
     private static final int KEYS_PER_STEP = 512;
 
     @GuardedBy("this")

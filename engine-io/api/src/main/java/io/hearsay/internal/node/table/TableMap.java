@@ -73,6 +73,20 @@ final class TableMap<V> extends AbstractMap<String, V>
         return key instanceof String text && reads.contains(text);
     }
 
+    /** Reads one value at a time, because a copy of all values may not fit into the heap. */
+    @Override
+    public boolean containsValue(final Object value)
+    {
+        return value != null && keySet().stream().anyMatch(key -> hasValue(key, value));
+    }
+
+    private boolean hasValue(final Object key, final Object expected)
+    {
+        final byte[] bytes = bytes(key);
+        final V value = bytes == null ? null : tryDecode((String)key, bytes);
+        return value != null && value.equals(expected);
+    }
+
     @Override
     public V get(final Object key)
     {
@@ -471,6 +485,12 @@ final class TableMap<V> extends AbstractMap<String, V>
     private final class Values extends Decoded<V>
     {
         @Override
+        public boolean contains(final Object value)
+        {
+            return containsValue(value);
+        }
+
+        @Override
         public Iterator<V> iterator()
         {
             return new DecodingIterator<>(reads.copy(ALL_KEYS, true))
@@ -495,13 +515,7 @@ final class TableMap<V> extends AbstractMap<String, V>
         @Override
         public boolean contains(final Object element)
         {
-            if (!(element instanceof Entry<?, ?> entry))
-            {
-                return false;
-            }
-            final byte[] bytes = bytes(entry.getKey());
-            final V value = bytes == null ? null : tryDecode((String)entry.getKey(), bytes);
-            return value != null && value.equals(entry.getValue());
+            return element instanceof Entry<?, ?> entry && hasValue(entry.getKey(), entry.getValue());
         }
 
         @Override

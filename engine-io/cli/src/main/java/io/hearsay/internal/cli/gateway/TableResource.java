@@ -88,6 +88,7 @@ final class TableResource
         }
         else if (ttl == null)
         {
+            sync.requireEngineDuring(exchange);
             ephemeralEntries.hold(table, request.key(), value, exchange);
         }
         else
@@ -114,6 +115,7 @@ final class TableResource
 
         if (request.flag("watch"))
         {
+            sync.requireEngineDuring(exchange);
             TableStream.start(table, prefix, keys, exchange);
             return;
         }

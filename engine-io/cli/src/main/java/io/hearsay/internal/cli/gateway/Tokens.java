@@ -27,6 +27,9 @@ final class Tokens
     /** The syntax of RFC 6750, and a minimum length. */
     private static final Pattern TOKEN = Pattern.compile("\\h*+([A-Za-z0-9._~+/-]{16,}+=*+)\\h*+");
 
+    /** A token never starts with a number sign, so that commenting it out cannot be misread. */
+    private static final Pattern COMMENT = Pattern.compile("\\h*+#");
+
     private final TokenFile writeFile;
     private final @Nullable TokenFile readFile;
 
@@ -121,12 +124,15 @@ final class Tokens
                 for (CharBuffer line = lines.next(); line != null; line = lines.next())
                 {
                     final Matcher matcher = TOKEN.matcher(line);
-                    if (!matcher.matches())
+                    if (matcher.matches())
+                    {
+                        tokens.add(matcher.group(1));
+                    }
+                    else if (!COMMENT.matcher(line).lookingAt())
                     {
                         throw lines.error("is not a token, which has at least 16 letters, digits or the characters " +
                             "._~+/- and no spaces or quotation marks. Create one with 'openssl rand -hex 32'.");
                     }
-                    tokens.add(matcher.group(1));
                 }
             }
             if (tokens.isEmpty())

@@ -100,6 +100,32 @@ class FailuresTest
     }
 
     @Test
+    void shouldNotServeTheTablesOfAnEngineThatHasEnded() throws IOException
+    {
+        final Hearsay engine = TestGateway.builder(directory, "a").build().start();
+        engine.table("t").put("k", "old").join();
+        try (Hearsay node = Hearsay.builder().attach(directory.resolve("a")).errorHandler(_ -> {}).build().start();
+            TestGateway gateway = new TestGateway(directory, node);
+            Events events = gateway.stream("GET", "/tables/t?watch&key=other", ""))
+        {
+            events.next("synced");
+            assertEquals("old", gateway.call("GET", "/tables/t/k", ""));
+
+            engine.close();
+
+            assertEquals("urn:hearsay:not-synced", events.next("problem").get("type"));
+            assertEquals("503 not-synced", gateway.outcome("GET", "/tables/t/k", ""));
+            assertEquals("503 not-synced", gateway.outcome("GET", "/tables/t?watch", ""));
+            try (Hearsay restarted = TestGateway.builder(directory, "a").build().start())
+            {
+                restarted.table("t").put("k", "new").join();
+                Await.until(() -> gateway.outcome("GET", "/tables/t/k", "").equals("200"), "the new engine");
+                assertEquals("new", gateway.call("GET", "/tables/t/k", ""));
+            }
+        }
+    }
+
+    @Test
     void shouldRefuseWhatDoesNotFitIntoTheHeapAndRecover() throws IOException
     {
         try (Hearsay node = TestGateway.builder(directory, "a").build().start();

@@ -28,7 +28,7 @@ class TokensTest
     private final List<Throwable> errors = new ArrayList<>();
 
     @ParameterizedTest
-    @ValueSource(strings = {"@", "@\n", "\ufeff@\r\n", "# The worker\n\n  @ \t\n"})
+    @ValueSource(strings = {"@", "@\n", "\ufeff@\r\n", "# The worker\n\n  @ \t\n", "#" + NEW + "\n@"})
     void shouldReadFilesAsEditorsSaveThem(final String layout) throws IOException
     {
         final Tokens tokens = new Tokens(write("token", layout.replace("@", OLD)), null);
