@@ -7,24 +7,19 @@ import io.hearsay.internal.core.table.TableLimits;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The format of the table in which candidates elect the holders of roles. Keys and values are text:
- * <pre>
- * offer/CANDIDATE/ROLE   READY RANK CREATED          ephemeral, for as long as the candidacy lasts
- * claim/CANDIDATE/ROLE   TERM TIMEOUT NOTICES_EXIT   written repeatedly while the candidate takes or holds the role
- * fence/ROLE             CANDIDATE                   written once for each term, which is the entry's version
- * </pre>
- * A candidate's ID has 24 hexadecimal digits. Flags are 0 or 1, and times are in milliseconds. A later release may
- * append fields after a space, and add other keys.
- */
+/** The keys and values through which candidates elect the holders of roles, as COORDINATION-FORMAT.md specifies. */
 @NullMarked
 public final class RoleTable
 {
     public static final String NAME = TableLimits.RESERVED_PREFIX + "roles";
 
     private static final Pattern KEY = Pattern.compile("(offer|claim)/([0-9a-f]{24})/(.+)", Pattern.DOTALL);
-    private static final Pattern OFFER = Pattern.compile("([01]) (\\d{1,18}) (\\d{1,18})( .*)?");
-    private static final Pattern CLAIM = Pattern.compile("(\\d{1,18}) (\\d{1,9}) ([01])( .*)?");
+    private static final Pattern OFFER = Pattern.compile("([01]) (\\d{1,18}) (\\d{1,18})( .*)?", Pattern.DOTALL);
+    private static final Pattern CLAIM =
+        Pattern.compile("([1-8]?\\d{1,18}) (\\d{1,9}) ([01])( .*)?", Pattern.DOTALL);
+
+    /** The upper limit of <code>peerTimeout</code>, which bounds the time for which an abandoned claim is live. */
+    private static final long MAX_TIMEOUT_MS = 3_600_000;
 
     /** The key of an offer or a claim. */
     public record Key(boolean isClaim, String candidateId, String role)
@@ -67,7 +62,7 @@ public final class RoleTable
         public static @Nullable Claim parse(final @Nullable String text)
         {
             final Matcher match = CLAIM.matcher(text == null ? "" : text);
-            return match.matches() ? new Claim(
+            return match.matches() && Long.parseLong(match.group(2)) <= MAX_TIMEOUT_MS ? new Claim(
                 Long.parseLong(match.group(1)), Long.parseLong(match.group(2)), match.group(3).equals("1")) : null;
         }
 

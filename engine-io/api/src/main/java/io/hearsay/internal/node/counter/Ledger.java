@@ -49,8 +49,6 @@ public final class Ledger implements Component
     private static final int LIMITS_PER_TABLE_LENGTH = 16;
     private static final long FLUSH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int MAX_PAGES_PER_FLUSH = 1_024;
-    private static final Duration MIN_WINDOW = Duration.ofSeconds(1);
-    private static final Duration MAX_WINDOW = Duration.ofDays(1);
 
     private final ReservedTables tables;
     private final Host host;
@@ -106,7 +104,7 @@ public final class Ledger implements Component
     {
         Names.requireName("The name of counters", name);
         final boolean isWholeMs = window.getNano() % TimeUnit.MILLISECONDS.toNanos(1) == 0;
-        if (window.compareTo(MIN_WINDOW) < 0 || window.compareTo(MAX_WINDOW) > 0 || !isWholeMs)
+        if (!Window.isValidLength(TimeUnit.MILLISECONDS.convert(window)) || !isWholeMs)
         {
             throw new IllegalArgumentException(
                 "The window of counters must be from a second to a day, in whole milliseconds, but is " + window + ".");

@@ -9,10 +9,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Some of this process's shares in one window, which are written as one table entry. Shares are only ever appended, so
- * each keeps its position. The value is a sequence of big-endian records:
- * <pre>
- * share (8)  key length (2)  key in UTF-8
- * </pre>
+ * each keeps its position. COORDINATION-FORMAT.md specifies the entry.
+ * <p>
  * The {@link Ledger}'s lock guards a page, except that any thread may call {@link #isQueued()}.
  */
 @NullMarked
@@ -67,7 +65,7 @@ final class Page
         {
             final long share = buffer.getLong();
             final int keyLength = buffer.getChar();
-            if (keyLength > buffer.remaining())
+            if (keyLength > MAX_KEY_LENGTH || keyLength > buffer.remaining())
             {
                 break;
             }

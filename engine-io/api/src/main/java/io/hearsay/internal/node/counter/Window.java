@@ -6,6 +6,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -13,15 +14,14 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The totals of one set of counters in one window of time. The key of each of its pages in the table is
- * <code>WRITER/PAGE/END/LENGTH/NAME</code>, with a random hexadecimal writer ID, and with the window's end and length
- * in milliseconds. The {@link Ledger}'s lock guards a window, except for {@link #find} and {@link #isDiscarded}.
+ * The totals of one set of counters in one window of time. COORDINATION-FORMAT.md specifies the keys of its pages.
+ * The {@link Ledger}'s lock guards a window, except for {@link #find} and {@link #isDiscarded}.
  */
 @NullMarked
 final class Window
 {
     private static final Pattern ENTRY_KEY =
-        Pattern.compile("[0-9a-f]{16}/\\d+/(\\d{1,18})/(\\d{1,9})/(.+)", Pattern.DOTALL);
+        Pattern.compile("[0-9a-f]{16}/\\d{1,18}/(\\d{1,18})/(\\d{1,9})/(.+)", Pattern.DOTALL);
 
     final Id id;
     private final String writerId;
@@ -44,8 +44,13 @@ final class Window
         static @Nullable Id ofEntry(final String entryKey)
         {
             final Matcher match = ENTRY_KEY.matcher(entryKey);
-            return match.matches() ?
-                new Id(match.group(3), Long.parseLong(match.group(2)), Long.parseLong(match.group(1))) : null;
+            if (!match.matches())
+            {
+                return null;
+            }
+
+            final Id id = new Id(match.group(3), Long.parseLong(match.group(2)), Long.parseLong(match.group(1)));
+            return isValidLength(id.lengthMs) && id.endMs % id.lengthMs == 0 ? id : null;
         }
 
         boolean contains(final long timeMs)
@@ -54,10 +59,10 @@ final class Window
         }
     }
 
-    /** The shares of another process that the totals include, and the length of their entry. */
-    private record OtherPage(long[] shares, int storedLength)
+    /** The shares of another process that the totals include, their tallies, and the length of their entry. */
+    private record OtherPage(long[] shares, Tally[] tallies, int storedLength)
     {
-        static final OtherPage NONE = new OtherPage(new long[0], 0);
+        static final OtherPage NONE = new OtherPage(new long[0], new Tally[0], 0);
     }
 
     /** The writer ID is new for each instance, so that a clock that returns to a window cannot overwrite its pages. */
@@ -65,6 +70,11 @@ final class Window
     {
         this.id = id;
         this.writerId = HexFormat.of().toHexDigits(writerId);
+    }
+
+    static boolean isValidLength(final long lengthMs)
+    {
+        return lengthMs >= TimeUnit.SECONDS.toMillis(1) && lengthMs <= TimeUnit.DAYS.toMillis(1);
     }
 
     @Nullable Tally find(final String key)
@@ -120,23 +130,35 @@ final class Window
 
         final OtherPage previous = otherPages.getOrDefault(entryKey, OtherPage.NONE);
         final List<Page.Share> records = Page.decode(value);
-        if (records.size() < previous.shares.length)
+        if (!hasAllKeys(records, previous))
         {
             return; // After a restart of its engine, a node can see an older version again.
         }
 
-        final OtherPage page = new OtherPage(new long[records.size()], Page.storedLength(entryKey, value.length));
+        final OtherPage page = new OtherPage(
+            new long[records.size()], new Tally[records.size()], Page.storedLength(entryKey, value.length));
         for (int i = 0; i < records.size(); i++)
         {
             page.shares[i] = records.get(i).value();
-            final long delta = page.shares[i] - (i < previous.shares.length ? previous.shares[i] : 0);
-            if (delta != 0)
-            {
-                tallyOf(records.get(i).key()).onOtherShareChanged(delta);
-            }
+            final boolean isKnown = i < previous.shares.length;
+            page.tallies[i] = isKnown ? previous.tallies[i] : tallyOf(records.get(i).key());
+            page.tallies[i].onOtherShareChanged(page.shares[i] - (isKnown ? previous.shares[i] : 0));
         }
         otherPages.put(entryKey, page);
         storedLength += page.storedLength - previous.storedLength;
+    }
+
+    /** A version that replaced keys would add tallies without counting toward the limit. */
+    private boolean hasAllKeys(final List<Page.Share> records, final OtherPage previous)
+    {
+        for (int i = 0; i < previous.tallies.length; i++)
+        {
+            if (i == records.size() || find(records.get(i).key()) != previous.tallies[i])
+            {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Releases the memory of a window that has ended, to which an idle {@link NodeCounters} may still refer. */

@@ -33,6 +33,9 @@ final class Candidate implements Role
     /** The expiry only cleans up. It depends on the clocks, so it must come long after the claim has lapsed. */
     private static final Duration CLAIM_TTL_MARGIN = Duration.ofMinutes(5);
 
+    /** Exceeds any error of a clock, but keeps another offer from pushing a rank beyond the limit of its field. */
+    private static final long MAX_RANK_LEAD_MS = TimeUnit.DAYS.toMillis(100 * 365);
+
     private enum Stage
     {
         /** The candidate has no claim, or is about to remove it. */
@@ -265,7 +268,8 @@ final class Candidate implements Role
         retryNs = nowNs;
         if (current.isResigned)
         {
-            resignedRankMs = Math.max(view.timeMs(), election.highestRankMs() + 1);
+            final long nowMs = view.timeMs();
+            resignedRankMs = Math.clamp(election.highestRankMs() + 1, nowMs, nowMs + MAX_RANK_LEAD_MS);
         }
         if (nowNs - current.leaseEndNs >= 0)
         {
@@ -325,7 +329,7 @@ final class Candidate implements Role
     private void write(final Offer offer, final boolean mayClaim, final Incarnation incarnation, final long nowNs)
     {
         final TableEntry<String> written = Election.read(table, offerKey);
-        if (written == null || !written.value().equals(offer.format()))
+        if (written == null || !written.isEphemeral() || !written.value().equals(offer.format()))
         {
             final CompletableFuture<Receipt> offered = table.putEphemeral(offerKey, offer.format());
             if (!isAccepted(offered, nowNs))

@@ -79,7 +79,7 @@ final class Election
                 return;
             }
 
-            isReachable = read(table, RoleTable.offerKey(id, role)) != null;
+            isReachable = hasOffer(id);
             if (isReachable)
             {
                 // Back pressure can delay the heartbeats of a holder whose lease is still being renewed.
@@ -147,8 +147,22 @@ final class Election
     void update(final long nowNs)
     {
         claimants.values().forEach(claimant -> claimant.update(nowNs));
-        first = offers.entrySet().stream().filter(entry -> entry.getValue().isReady()).min(PRECEDENCE)
-            .map(Map.Entry::copyOf).orElse(null);
+        first = null;
+        for (final Map.Entry<String, Offer> offer : offers.entrySet())
+        {
+            final boolean precedes = first == null || PRECEDENCE.compare(offer, first) < 0;
+            if (offer.getValue().isReady() && precedes && hasOffer(offer.getKey()))
+            {
+                first = Map.Entry.copyOf(offer);
+            }
+        }
+    }
+
+    /** An offer that is not ephemeral would outlive its writer, and keep the role vacant forever. */
+    private boolean hasOffer(final String id)
+    {
+        final TableEntry<String> entry = read(table, RoleTable.offerKey(id, role));
+        return entry != null && entry.isEphemeral();
     }
 
     /** Returns true if a candidate's current offer precedes those of all other ready candidates. */
