@@ -37,7 +37,7 @@ public interface Counters
      *
      * @param key   the key, up to 256 bytes in UTF-8.
      * @param delta the amount, which may be negative.
-     * @return the cluster's total as this node knows it, including this addition.
+     * @return the cluster's total as this node knows it, including this addition. It saturates instead of overflowing.
      * @throws IllegalArgumentException if the key is too long, or contains an unpaired surrogate.
      * @throws IllegalStateException if the node has not been started.
      * @throws NodeClosedException if the node is closed.

@@ -52,6 +52,28 @@ class CountersTest extends SimulatedFixture
     }
 
     @Test
+    void shouldSaturateInsteadOfOverflowing()
+    {
+        final List<Counters> all = Stream.of("a", "b", "c").map(name -> join(name).counters("hits", DAY)).toList();
+        for (final long limit : List.of(Long.MAX_VALUE, Long.MIN_VALUE))
+        {
+            final String key = Long.toString(limit);
+            all.get(0).add(key, limit);
+            assertEquals(limit, all.get(0).add(key, Long.signum(limit)));
+            all.get(1).add(key, limit);
+            simulation.run(ofMillis(200));
+            all.forEach(counters -> assertEquals(limit, counters.get(key)));
+            assertEquals(limit, all.get(2).add(key, Long.signum(limit)));
+        }
+
+        final String key = Long.toString(Long.MAX_VALUE);
+        all.get(0).add(key, -Long.MAX_VALUE);
+        all.get(1).add(key, 5 - Long.MAX_VALUE);
+        simulation.run(ofMillis(200));
+        all.forEach(counters -> assertEquals(6, counters.get(key)));
+    }
+
+    @Test
     void shouldRestartInEachWindowAndLeaveNothingBehind()
     {
         final Hearsay node = join("a");

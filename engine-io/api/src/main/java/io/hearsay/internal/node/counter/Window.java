@@ -142,7 +142,7 @@ final class Window
             page.shares[i] = records.get(i).value();
             final boolean isKnown = i < previous.shares.length;
             page.tallies[i] = isKnown ? previous.tallies[i] : tallyOf(records.get(i).key());
-            page.tallies[i].onOtherShareChanged(page.shares[i] - (isKnown ? previous.shares[i] : 0));
+            page.tallies[i].onOtherShareChanged(isKnown ? previous.shares[i] : 0, page.shares[i]);
         }
         otherPages.put(entryKey, page);
         storedLength += page.storedLength - previous.storedLength;
