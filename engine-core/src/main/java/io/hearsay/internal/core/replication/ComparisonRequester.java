@@ -29,6 +29,9 @@ final class ComparisonRequester
     private final ReplicaComparison comparison;
     private State state = State.IDLE;
     private long peerId;
+
+    /** The latest peer that has refused or ignored a request, unless it has sent a summary since. */
+    private long refusingPeerId;
     private long nextRoundNs;
     private long deadlineNs;
     private long responseDeadlineNs;
@@ -89,6 +92,10 @@ final class ComparisonRequester
     {
         if (state == State.RECEIVING && comparison.remote().isReceived())
         {
+            if (refusingPeerId == peerId)
+            {
+                refusingPeerId = 0;
+            }
             final Verdict verdict = comparison.endRound();
             if (verdict != Verdict.UNDECIDED)
             {
@@ -103,7 +110,10 @@ final class ComparisonRequester
         }
         if (state == State.REFUSED || state == State.RECEIVING && timer.await(responseDeadlineNs))
         {
-            return Verdict.ABANDONED;
+            // A peer that never compares must still be pulled from.
+            final boolean isRepeated = refusingPeerId == peerId;
+            refusingPeerId = peerId;
+            return isRepeated ? Verdict.DIVERGED : Verdict.ABANDONED;
         }
         if (timer.await(deadlineNs))
         {

@@ -193,7 +193,9 @@ class MinimalPeerScenarioTest
             final int session = TableSyncFlyweight.session(message, 0);
             if (TableSyncFlyweight.type(message, 0) == TableSyncFlyweight.COMPARE)
             {
-                // A comparison without a response also leads to a session.
+                // The second refusal of a comparison leads to a session.
+                send(peer, node, ByteBuffer.allocate(TableSyncFlyweight.BODY_OFFSET)
+                    .put(TableSyncFlyweight.REFUSED).putInt(session).array());
                 return;
             }
 
@@ -205,6 +207,9 @@ class MinimalPeerScenarioTest
                 ByteBuffer.allocate(TableSyncFlyweight.END_LENGTH).put(TableSyncFlyweight.END).putInt(session).array());
         });
         cluster.run(SECOND_NS);
+        peer.sendTableDigest(node.nodeId(), 1);
+        cluster.run(SECOND_NS);
+        assertEquals(0, node.counter(CounterDescriptor.TABLE_SYNCS));
         peer.sendTableDigest(node.nodeId(), 1);
         cluster.run(SECOND_NS);
     }
