@@ -15,6 +15,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 import io.hearsay.FileInfo;
 import io.hearsay.FileStore;
@@ -24,9 +26,11 @@ import io.hearsay.NotSyncedException;
 import io.hearsay.OpenFile;
 import io.hearsay.Receipt;
 import io.hearsay.internal.cli.json.JsonLines;
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.node.Node;
 import org.agrona.IoUtil;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -56,6 +60,9 @@ final class FileCommand implements Runnable
 
     @Mixin
     private EngineTarget target;
+
+    /** Keeps the node's logger reachable, because a logger that is garbage collected loses its level. */
+    private @Nullable Logger logger;
 
     /** An attached node and its store, whose directory is deleted at the end, or on a signal. */
     private record Session(Hearsay node, FileStore store, Path directory) implements AutoCloseable
@@ -250,9 +257,11 @@ final class FileCommand implements Runnable
             spec.commandLine().getOut(), isWanted && ProcessContext.of(spec).isTerminal().getAsBoolean());
     }
 
-    /** Each command reports its failure itself, so the node's errors are ignored. */
+    /** Each command reports its failure itself, so the node's errors are ignored. Its events are not logged. */
     private Session open(final String storeName, final Path parent, final Predicate<String> filter) throws IOException
     {
+        logger = Logger.getLogger(ErrorLogger.NAME);
+        logger.setLevel(Level.WARNING);
         final Hearsay node = Hearsay.builder().attach(target.running()).errorHandler(_ -> {}).build();
         final Path directory = Files.createTempDirectory(parent, ".hearsay-file-");
         try

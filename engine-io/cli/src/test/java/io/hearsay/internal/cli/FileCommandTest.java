@@ -24,6 +24,7 @@ import io.hearsay.engine.GossipEngine;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
@@ -36,6 +37,9 @@ class FileCommandTest extends HearsayFixture
 {
     @TempDir
     Path work;
+
+    @RegisterExtension
+    final HearsayProcesses processes = new HearsayProcesses();
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final StringWriter err = new StringWriter();
@@ -80,6 +84,16 @@ class FileCommandTest extends HearsayFixture
         run(1, "get", "models", "../x\u001b", target.toString());
         assertTrue(err.toString().contains("has no file"), err::toString);
         assertArrayEquals(contents, Files.readAllBytes(target));
+    }
+
+    @Test
+    void shouldNotLogEventsOfItsNode() throws IOException, InterruptedException
+    {
+        final Process process =
+            processes.fork("file", "list", "models", "--dir", GossipEngine.of(node).directory().toString());
+
+        assertEquals("", new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8));
+        assertEquals(0, process.waitFor());
     }
 
     @Test
