@@ -74,8 +74,8 @@ final class TableBackup
             .map(TableSizes.Size::name).filter(name -> !name.startsWith(TableLimits.RESERVED_PREFIX)).toList();
     }
 
-    /** Prints the entries of a table in the order of their keys, except the ephemeral entries. */
-    static void export(final GossipClient client, final String name, final PrintStream out)
+    /** Prints a table's entries, except the ephemeral ones, in the order of their keys, and returns their number. */
+    static int export(final GossipClient client, final String name, final PrintStream out)
     {
         final SharedTable table = client.table(name);
         table.awaitInitialSync(TIMEOUT_NS, TimeUnit.NANOSECONDS); // After a timeout, forEach throws.
@@ -100,6 +100,7 @@ final class TableBackup
                 JsonLines.object("table", name, "key", entry.key, "value", entry.value, "expiresMs", entry.expiresMs);
             out.writeBytes((line + "\n").getBytes(UTF_8));
         }
+        return entries.size();
     }
 
     private static byte[] copy(final DirectBuffer buffer, final int offset, final int length)

@@ -267,7 +267,14 @@ final class TableCommand implements Runnable
         {
             final List<String> tables = names == null ? TableBackup.tableNames(client, directory) : names;
             tables.forEach(TableLimits::requireValidName);
-            tables.forEach(name -> TableBackup.export(client, name, out));
+            for (final String name : tables)
+            {
+                if (TableBackup.export(client, name, out) == 0 && names != null)
+                {
+                    Terminal.report(spec.commandLine().getErr(),
+                        "The table \"" + name + "\" has no entries to export. Check its name.");
+                }
+            }
         }
         out.flush();
         return 0;

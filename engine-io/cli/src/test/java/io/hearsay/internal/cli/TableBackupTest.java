@@ -146,6 +146,24 @@ class TableBackupTest
         }
     }
 
+    @Tag("ci")
+    @Test
+    void shouldWarnOfNamedTableWithoutEntries() throws IOException, InterruptedException
+    {
+        try (Hearsay node = builder("a").build().start())
+        {
+            node.table("limits").put("k", "v").join();
+
+            final Process export =
+                processes.start("table", "export", "limits", "limist", "--dir=" + parent.resolve("a"));
+
+            assertEquals(1, new String(export.getInputStream().readAllBytes(), UTF_8).lines().count());
+            assertEquals("hearsay: The table \"limist\" has no entries to export. Check its name.",
+                new String(export.getErrorStream().readAllBytes(), UTF_8).strip());
+            assertEquals(0, export.waitFor());
+        }
+    }
+
     private static List<TableBackup.Entry> read(final byte[] backup) throws IOException
     {
         return TableBackup.read(new ByteArrayInputStream(backup), null);
