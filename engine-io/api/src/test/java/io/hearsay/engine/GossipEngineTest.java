@@ -437,7 +437,7 @@ class GossipEngineTest
             final IllegalStateException ex = assertThrows(IllegalStateException.class,
                 () -> GossipClient.attach(engine.directory(), new ClientContext().attachTimeoutNs(0)));
             assertTrue(ex.getMessage().contains("is closing. Connect again after it restarts."), ex.getMessage());
-            assertTrue(ex.getMessage().contains("attachTimeoutNs"), ex.getMessage());
+            assertTrue(ex.getMessage().contains("The attach timeout of 0"), ex.getMessage());
             assertEquals(IllegalStateException.class, ex.getClass());
         }
     }

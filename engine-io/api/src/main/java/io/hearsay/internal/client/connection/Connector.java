@@ -107,9 +107,8 @@ final class Connector
                 }
                 if (host.nanoTime() - startNs >= context.attachTimeoutNs())
                 {
-                    throw new IllegalStateException(ex.getMessage() + " To wait for longer than " +
-                        Unit.TIME.format(context.attachTimeoutNs()) +
-                        ", retry, or increase ClientContext.attachTimeoutNs() for a polling client.", ex.getCause());
+                    throw new IllegalStateException(ex.getMessage() + " The attach timeout of " +
+                        Unit.TIME.format(context.attachTimeoutNs()) + " has expired.", ex.getCause());
                 }
                 if (Thread.currentThread().isInterrupted() || blocksEngine())
                 {
@@ -359,9 +358,9 @@ final class Connector
 
     String timeoutMessage()
     {
-        return "The engine in " + directory + " did not respond within " +
+        return "The engine in " + directory + " did not respond within the attach timeout of " +
             Unit.TIME.format(context.attachTimeoutNs()) + ". Check whether it is stalled, or " +
-            "whether its application runs its agent. A polling client can increase ClientContext.attachTimeoutNs().";
+            "whether its application runs its agent.";
     }
 
     String rejectionMessage(final ClientConnection connection)
