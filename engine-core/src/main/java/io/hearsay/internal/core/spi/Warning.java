@@ -296,7 +296,8 @@ public final class Warning extends IllegalStateException
             "Increase the heap size."),
         FILE_DISK_FAILED(Kind.NOTICE, Level.ERROR,
             "A file store cannot store a file, for example because its disk is full.",
-            "Free space, or correct the I/O error that the message names. The node keeps trying."),
+            "Free space, or correct the I/O error that the message names. The node keeps trying. " +
+            "If the store's directory was deleted, close the store and open it again."),
         FILE_UNAVAILABLE(Kind.NOTICE, Level.ERROR,
             "No reachable member supplies the missing chunks of a file. The previous version stays in use.",
             "Restart a member that has the file, or put or remove the file again."),

@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
+import io.hearsay.FileStore;
 import io.hearsay.NotConfirmedException;
 import io.hearsay.NotSyncedException;
 import io.hearsay.OpenFile;
 import io.hearsay.Receipt;
+import org.agrona.IoUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -275,6 +277,23 @@ class FileStoreFaultTest extends FileFixture
         awaitFile(NAME, second, b);
         assertFalse(b.hasNotice(FILE_DISK_FAILED));
         assertEquals(1, a.store().list().size());
+    }
+
+    @Test
+    void shouldAdviseReopeningStoreWhoseDirectoryWasDeleted()
+    {
+        final Peer a = start("a");
+        final Peer b = start("b");
+        final byte[] contents = contents(10);
+        IoUtil.delete(b.disk().directory().toFile(), false);
+
+        assertFails("was deleted while the store was open", put(a, NAME, contents));
+        assertTrue(b.node().health().notices().toString().contains("close the store and open it again"));
+
+        b.store().close();
+        final FileStore reopened = b.node().files("models", b.disk().directory());
+        awaitFile(NAME, contents, new Peer(b.host(), b.node(), reopened, b.disk()));
+        assertFalse(b.hasNotice(FILE_DISK_FAILED));
     }
 
     @Test

@@ -140,7 +140,7 @@ final class ReplicatedFile
         }
         catch (final IOException ex)
         {
-            diskProblem = "Writing to " + store.directory().path() + " has failed: " + ex + ".";
+            diskProblem = store.directory().explain(ex);
             failed = highest;
             retryNs = nowNs + RETRY_NS;
             download = null;

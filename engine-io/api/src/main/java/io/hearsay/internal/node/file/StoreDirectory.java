@@ -348,6 +348,16 @@ final class StoreDirectory implements AutoCloseable
         }
     }
 
+    /** Describes a failed write in one sentence. */
+    String explain(final IOException failure)
+    {
+        if (Files.notExists(path))
+        {
+            return "The store's directory " + path + " was deleted while the store was open.";
+        }
+        return "Writing to " + path + " has failed: " + failure + ".";
+    }
+
     Path path()
     {
         return path;
