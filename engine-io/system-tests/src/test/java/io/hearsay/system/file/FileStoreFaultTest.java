@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -144,7 +145,7 @@ class FileStoreFaultTest extends FileFixture
         final Peer a = start("a");
         final Path source = Files.write(simulation.directory().resolve("source"), new byte[2 * CHUNK]);
         // A time in the future always counts as recent, however slowly this test runs.
-        final FileTime time = FileTime.fromMillis(keepsTime ? System.currentTimeMillis() + 3_600_000 : 0);
+        final FileTime time = FileTime.from(keepsTime ? Instant.parse("2100-01-01T00:00:00Z") : Instant.EPOCH);
         Files.setLastModifiedTime(source, time);
         a.disk().hang(Duration.ofMillis(100));
         simulation.network().schedule(Duration.ofMillis(50).toNanos(), () ->
