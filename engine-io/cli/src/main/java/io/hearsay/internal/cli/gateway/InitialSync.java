@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Admits reads only while the node has a replica that follows the cluster, and keeps the wait for it off the event
- * loops. An attached node would otherwise answer from the replica of a dead engine, which an HTTP client cannot notice.
+ * loops. An attached node would otherwise serve the replica of a dead engine, which an HTTP client cannot notice.
  */
 @NullMarked
 final class InitialSync
