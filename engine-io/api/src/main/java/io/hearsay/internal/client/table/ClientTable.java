@@ -457,7 +457,7 @@ public final class ClientTable implements SharedTable
     }
 
     /** Returns the feed that all watchers of this table's client share. */
-    public TableFeed feed()
+    TableFeed feed()
     {
         return feed;
     }

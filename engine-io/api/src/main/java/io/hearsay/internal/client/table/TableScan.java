@@ -82,7 +82,14 @@ final class TableScan
                 final boolean isStored = sorted.contains(
                     writes.byteArray(), ClientEntry.keyOffset(writes, entry), EntryFlyweight.keyLength(writes, entry),
                     nowUs);
-                count += (isRemoval(write) ? 0 : 1) - (isStored ? 1 : 0);
+                if (isStored && isRemoval(write))
+                {
+                    count--;
+                }
+                else if (!isStored && !isRemoval(write))
+                {
+                    count++;
+                }
             }
             return true;
         }

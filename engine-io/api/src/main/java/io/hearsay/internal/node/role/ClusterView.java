@@ -167,7 +167,7 @@ final class ClusterView
 
     /**
      * Returns true if a receipt from the given number of members includes every member that may be claiming a role. A
-     * broken link is known at once to the younger of its two members, and to the older one after two timeouts.
+     * broken link is known immediately to the younger of its two members, and to the older one after two timeouts.
      */
     boolean includesAllMembers(final int memberCount)
     {

@@ -283,7 +283,14 @@ final class TableReads<V>
             }
             if (!isAdmitted)
             {
-                copy.add(key, isText ? text(table) : null, isText ? null : bytes(table));
+                if (isText)
+                {
+                    copy.add(key, text(table), null);
+                }
+                else
+                {
+                    copy.add(key, null, bytes(table));
+                }
                 return null;
             }
 

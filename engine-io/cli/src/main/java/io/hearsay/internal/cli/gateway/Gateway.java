@@ -48,7 +48,7 @@ public final class Gateway implements AutoCloseable
     /** The default limit of open connections. */
     public static final int MAX_CONNECTIONS = 4_096;
 
-    /** This many further connections are told of the limit. Any others are closed without a response. */
+    /** This many further connections are notified of the limit. Any others are closed without a response. */
     private static final int MAX_REFUSED_CONNECTIONS = 64;
     private static final int MAX_EVENT_LOOPS = 4;
     private static final int MAX_PART_LENGTH = 64 * 1_024;
