@@ -6,7 +6,7 @@
     <parent>
         <groupId>io.hearsay</groupId>
         <artifactId>hearsay-bom</artifactId>
-        <version>1.0.0</version>
+        <version>1.1.0</version>
         <relativePath>engine-io/bom/pom.xml</relativePath>
     </parent>
     <artifactId>hearsay-parent</artifactId>

@@ -5,7 +5,7 @@
     <parent>
         <groupId>io.hearsay</groupId>
         <artifactId>hearsay-parent</artifactId>
-        <version>1.0.0</version>
+        <version>1.1.0</version>
     </parent>
     <artifactId>hearsay-core</artifactId>
     <name>Hearsay core</name>

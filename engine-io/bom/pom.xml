@@ -7,7 +7,7 @@
          versions. -->
     <groupId>io.hearsay</groupId>
     <artifactId>hearsay-bom</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0</version>
     <packaging>pom</packaging>
     <name>Hearsay BOM</name>
     <description>Versions of Hearsay's artifacts and of the libraries that some features need.</description>
