@@ -47,8 +47,8 @@ final class EndpointResource
         final byte[] body = exchange.body().take();
         exchange.await(
             Exchange.WORKERS,
-            () -> name == null ?
-                endpoint.requestAny(body, headers, timeout) : endpoint.request(member(name), body, headers, timeout),
+            () -> Problem.translateTooLong(() -> name == null ?
+                endpoint.requestAny(body, headers, timeout) : endpoint.request(member(name), body, headers, timeout)),
             response -> exchange.respond(HttpResponseStatus.OK, Exchange.BYTES, response));
     }
 

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 import io.hearsay.BackPressureException;
 import io.hearsay.MemberUnreachableException;
@@ -89,6 +90,19 @@ final class Problem extends RuntimeException
     static Problem invalid(final String detail)
     {
         return new Problem(Type.INVALID_REQUEST, detail);
+    }
+
+    /** Publishes a message or sends a request. The node rejects the arguments of these only for their length. */
+    static <T> T translateTooLong(final Supplier<T> send)
+    {
+        try
+        {
+            return send.get();
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new Problem(Type.BODY_TOO_LONG, String.valueOf(ex.getMessage()));
+        }
     }
 
     /** Translates a failure of the node or of a resource. */

@@ -67,7 +67,7 @@ final class TopicResource
         final byte[] body = exchange.body().take();
         if (!request.flag("batch"))
         {
-            exchange.confirm(() -> topic.publish(body, headers));
+            exchange.confirm(() -> Problem.translateTooLong(() -> topic.publish(body, headers)));
             return;
         }
         if (!headers.isEmpty())
@@ -103,14 +103,15 @@ final class TopicResource
         {
             try
             {
-                final CompletableFuture<Receipt> receipt = topic.publish(message.value, message.headers);
+                final CompletableFuture<Receipt> receipt =
+                    Problem.translateTooLong(() -> topic.publish(message.value, message.headers));
                 if (receipt.isCompletedExceptionally())
                 {
                     receipt.join();
                 }
                 receipts.add(receipt);
             }
-            catch (final IllegalArgumentException | CompletionException ex)
+            catch (final Problem | CompletionException ex)
             {
                 final Problem problem = Problem.of(ex);
                 final int sentCount = receipts.size() + (problem.type() == Problem.Type.NOT_CONFIRMED ? 1 : 0);

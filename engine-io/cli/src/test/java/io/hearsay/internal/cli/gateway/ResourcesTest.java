@@ -188,7 +188,7 @@ class ResourcesTest
         final HttpResponse<byte[]> response =
             gateway.send("POST", "/topics/partial?batch", ("{\"text\":\"1\"}\n" + tooLong).getBytes(UTF_8));
 
-        assertEquals(400, response.statusCode());
+        assertEquals(413, response.statusCode());
         assertEquals(1, TestGateway.json(new String(response.body(), UTF_8)).get("sentCount"));
     }
 

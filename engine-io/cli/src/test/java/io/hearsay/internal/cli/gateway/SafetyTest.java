@@ -167,6 +167,13 @@ class SafetyTest
         assertNull(node.table("t").get("k"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"/topics/t", "/endpoints/e"})
+    void shouldRefuseBodyAsTooLongIfItFitsOnlyWithoutItsName(final String path)
+    {
+        assertEquals("413 body-too-long", gateway.outcome("POST", path, "v".repeat(TopicResource.MAX_MESSAGE_LENGTH)));
+    }
+
     private static String status(final String request) throws IOException
     {
         try (Socket socket = gateway.connect(request))
