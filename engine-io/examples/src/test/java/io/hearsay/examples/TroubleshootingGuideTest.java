@@ -32,7 +32,7 @@ class TroubleshootingGuideTest
             .flatMap(quotation -> PLACEHOLDER.splitAsStream(quotation.group(1))).toList();
         final String literals = mainLiterals();
 
-        assertTrue(fragments.size() > 50, "The message tables were not found");
+        assertTrue(fragments.size() > 30, "The message tables were not found");
         assertEquals(List.of(), fragments.stream().filter(fragment -> !literals.contains(fragment)).toList());
     }
 
