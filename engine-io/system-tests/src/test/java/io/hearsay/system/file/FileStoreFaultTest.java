@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-import io.hearsay.FileStore;
 import io.hearsay.NotConfirmedException;
 import io.hearsay.NotSyncedException;
 import io.hearsay.OpenFile;
@@ -28,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static io.hearsay.internal.core.spi.Warning.Code.FILE_DAMAGED;
 import static io.hearsay.internal.core.spi.Warning.Code.FILE_DISK_FAILED;
 import static io.hearsay.internal.core.spi.Warning.Code.FILE_UNAVAILABLE;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -280,21 +280,79 @@ class FileStoreFaultTest extends FileFixture
         assertEquals(1, a.store().list().size());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"directory", "", ".data", ".manifest"})
+    void shouldRestoreDeletedFilesWithoutBeingRead(final String suffix)
+    {
+        final Peer a = start("a");
+        final Peer b = start("b");
+        final byte[] contents = contents(2 * CHUNK);
+        final byte[] empty = contents(0);
+        get(put(a, NAME, contents));
+        get(put(a, "empty", empty));
+        get(a.store().remove("removed"));
+        delete(b, suffix);
+
+        simulation.run(Duration.ofSeconds(6));
+        assertEquals(3, b.files(".manifest").size());
+        assertFalse(b.hasNotice(FILE_DISK_FAILED));
+        kill(a, b);
+        final Peer restarted = start("b");
+        awaitFile(NAME, contents, restarted);
+        awaitFile("empty", empty, restarted);
+    }
+
     @Test
-    void shouldAdviseReopeningStoreWhoseDirectoryWasDeleted()
+    void shouldNotReturnPathThatWasDeleted()
     {
         final Peer a = start("a");
         final Peer b = start("b");
         final byte[] contents = contents(10);
-        IoUtil.delete(b.disk().directory().toFile(), false);
+        get(put(a, NAME, contents));
+        delete(b, "directory");
 
-        assertFails("was deleted while the store was open", put(a, NAME, contents));
-        assertTrue(b.node().health().notices().toString().contains("close the store and open it again"));
+        assertArrayEquals(contents, read(b.store().get(NAME, Duration.ofSeconds(1)).orElseThrow().path()));
+        assertTrue(b.hasNotice(FILE_DAMAGED));
+    }
 
-        b.store().close();
-        final FileStore reopened = b.node().files("models", b.disk().directory());
-        awaitFile(NAME, contents, new Peer(b.host(), b.node(), reopened, b.disk()));
-        assertFalse(b.hasNotice(FILE_DISK_FAILED));
+    @Test
+    void shouldConfirmPutAfterDirectoryOfMemberWasDeleted()
+    {
+        final Peer a = start("a");
+        final Peer b = start("b");
+        final byte[] contents = contents(10);
+        delete(b, "directory");
+
+        assertEquals(2, get(put(a, NAME, contents)).memberCount());
+        assertHas(NAME, contents, b);
+        assertThrows(IllegalStateException.class, () -> a.node().files("other", b.disk().directory()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"directory", ".data"})
+    void shouldNotInstallVersionThatWasDeletedDuringItsTransfer(final String suffix)
+    {
+        final Peer a = throttle(start("a"));
+        final Peer b = start("b");
+        final byte[] contents = contents(12 * CHUNK);
+        put(a, NAME, contents);
+        awaitChunks(b, 3);
+        delete(b, suffix);
+
+        assertArrayEquals(contents, read(b.path(NAME)));
+    }
+
+    @Test
+    void shouldLeaveDeletedDirectoryToItsNextOwner()
+    {
+        final Peer a = start("a");
+        final Peer b = start("b");
+        delete(b, "directory");
+        a.node().files("other", b.disk().directory());
+
+        assertFails("is in use", put(a, NAME, contents(10)));
+        assertTrue(b.hasNotice(FILE_DISK_FAILED));
+        assertEquals(List.of(), b.files(".manifest"));
     }
 
     @Test
@@ -364,6 +422,13 @@ class FileStoreFaultTest extends FileFixture
 
         a.host().clock().skewUs(Duration.ofDays(31).toNanos() / 1_000);
         await(() -> a.files(".manifest").isEmpty(), "the expiry");
+    }
+
+    /** Deletes a node's directory, or the files in it that have a suffix. */
+    private static void delete(final Peer peer, final String suffix)
+    {
+        final List<Path> paths = suffix.equals("directory") ? List.of(peer.disk().directory()) : peer.files(suffix);
+        paths.forEach(path -> IoUtil.delete(path.toFile(), false));
     }
 
     /** Inverts a byte, or appends a byte at the end of the file. */

@@ -2,6 +2,7 @@ package io.hearsay.internal.node.file;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -324,13 +325,22 @@ final class NodeFileStore implements FileStore
             final boolean isSynced = synced.isDone();
             final ReplicatedFile file = agent.file(name);
             final Replica replica = file == null ? null : file.current();
-            if (replica != null)
+            if (file != null && replica != null)
             {
-                if (replica.tryRetain())
+                if (!replica.tryRetain())
+                {
+                    continue; // A higher version has just replaced it.
+                }
+                if (!Files.notExists(replica.path()))
                 {
                     return Optional.of(replica);
                 }
-                continue; // A higher version has just replaced it.
+                replica.release();
+                thread.execute(() ->
+                {
+                    agent.checkDeletions(file);
+                    wakeReaders();
+                });
             }
             if (isSynced && !exists(name, file))
             {

@@ -67,6 +67,11 @@ final class Replica implements StoredFile
         return chunks.get(index);
     }
 
+    synchronized boolean hasChunks()
+    {
+        return !chunks.isEmpty();
+    }
+
     synchronized boolean isComplete()
     {
         return chunks.nextClearBit(0) == manifest.chunkCount();
@@ -174,8 +179,8 @@ final class Replica implements StoredFile
     /** Stores a chunk that the caller has checked. */
     void write(final int index, final byte[] bytes, final int offset) throws IOException
     {
-        directory.writeData(
-            manifest, (long)index * CHUNK_LENGTH, ByteBuffer.wrap(bytes, offset, manifest.chunkLength(index)));
+        final ByteBuffer chunk = ByteBuffer.wrap(bytes, offset, manifest.chunkLength(index));
+        directory.writeData(manifest, (long)index * CHUNK_LENGTH, chunk, !hasChunks());
         add(index);
         if (++writeCount % CHUNKS_PER_SYNC == 0)
         {

@@ -1,6 +1,7 @@
 package io.hearsay.internal.node.file;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -41,6 +42,8 @@ final class ReplicatedFile
     private @Nullable Manifest failed;
     private long retryNs;
     private boolean hasNewPeers;
+    /** Is true if the next step must first restore whatever has been deleted from the directory. */
+    private boolean needsRestore = true;
 
     /** Creates a file whose listener receives each complete version, and null for a removal. */
     ReplicatedFile(final StoreContext store, final Manifest first, final BiConsumer<String, @Nullable Replica> listener)
@@ -72,6 +75,7 @@ final class ReplicatedFile
         if (manifest.isAfter(highest))
         {
             highest = manifest;
+            needsRestore = true;
         }
         hasNewPeers = true;
     }
@@ -99,20 +103,65 @@ final class ReplicatedFile
             if (replicas.containsValue(replica) && replica.has(index) &&
                 !replica.tryReadVerified(index, store.buffer()))
             {
-                store.conditions().onError(new Warning(Warning.Code.FILE_DAMAGED, "The " + store.describe(name()) +
-                    " is damaged in " + replica.path() + ", and is fetched again. Check the disk.").about(name()));
-                replica.markUnknown();
-                hasNewPeers = true;
-                if (replica == current)
-                {
-                    current = null;
-                }
+                hide(replica, "is damaged in " + replica.path() + ", and is fetched again. Check the disk.");
             }
         }
         catch (final IOException _)
         {
             // The file cannot be opened right now, which does not show that it is damaged.
         }
+    }
+
+    /** Hides the versions whose data files have been deleted. Returns true if the next step has files to restore. */
+    boolean checkDeletions()
+    {
+        for (final Replica replica : replicas.values())
+        {
+            if ((replica == current || replica.hasChunks()) && Files.notExists(replica.path()))
+            {
+                hide(replica, "was deleted from " + store.directory().path() + ", and is fetched again. " +
+                    "Exclude that directory from automatic cleanup.");
+                needsRestore = true;
+            }
+            needsRestore |= isManifestDeleted(replica);
+        }
+        return needsRestore;
+    }
+
+    private boolean isManifestDeleted(final Replica replica)
+    {
+        return Files.notExists(store.directory().manifestPath(replica.manifest()));
+    }
+
+    private void hide(final Replica replica, final String problem)
+    {
+        store.conditions().onError(
+            new Warning(Warning.Code.FILE_DAMAGED, "The " + store.describe(name()) + " " + problem).about(name()));
+        replica.markUnknown();
+        hasNewPeers = true;
+        if (replica == current)
+        {
+            current = null;
+        }
+    }
+
+    private void restoreIfNeeded() throws IOException
+    {
+        if (!needsRestore)
+        {
+            return;
+        }
+        checkDeletions();
+        store.directory().reacquireIfDeleted();
+        for (final Replica replica : replicas.values())
+        {
+            if (isManifestDeleted(replica))
+            {
+                store.directory().writeManifest(replica.manifest(), replica.hashes());
+                store.directory().sync();
+            }
+        }
+        needsRestore = false;
     }
 
     /**
@@ -140,7 +189,8 @@ final class ReplicatedFile
         }
         catch (final IOException ex)
         {
-            diskProblem = store.directory().explain(ex);
+            diskProblem = "Writing to " + store.directory().path() + " has failed: " + ex + ".";
+            needsRestore = true;
             failed = highest;
             retryNs = nowNs + RETRY_NS;
             download = null;
@@ -165,6 +215,7 @@ final class ReplicatedFile
             listener.accept(name(), null);
             discardBelow(highest); // This comes first, because it may free the space that the removal needs.
         }
+        restoreIfNeeded();
         if (!replicas.containsKey(highest.version()))
         {
             store.directory().writeManifest(highest, new byte[0]);
@@ -176,6 +227,7 @@ final class ReplicatedFile
 
     private long advance(final long nowNs, final boolean isSynced, final boolean mayScan) throws IOException
     {
+        restoreIfNeeded();
         if (hasNewPeers)
         {
             hasNewPeers = false;

@@ -168,11 +168,21 @@ final class StoreAgent
         }
     }
 
+    /** Restores the versions of a file that have been deleted from the directory. */
+    void checkDeletions(final ReplicatedFile file)
+    {
+        if (file.checkDeletions())
+        {
+            active.add(file);
+        }
+    }
+
     /** Advances the active files, and returns the time until the next cycle. */
     long doWork(final long nowNs)
     {
         if (nowNs - sweepNs >= 0)
         {
+            checkDirectory();
             sweep(nowNs);
         }
         long idleNs = sweepNs - nowNs;
@@ -204,6 +214,19 @@ final class StoreAgent
             receipts.removeIf(receipt -> trySettle(receipt, nowNs));
         }
         return idleNs;
+    }
+
+    private void checkDirectory()
+    {
+        files.values().forEach(this::checkDeletions);
+        try
+        {
+            store.directory().reacquireIfDeleted();
+        }
+        catch (final IOException _)
+        {
+            // Each file that needs the directory tries again, and reports the failure.
+        }
     }
 
     /** Expires removals, repeats failed writes, and reports progress to the holders that wait for a receipt. */

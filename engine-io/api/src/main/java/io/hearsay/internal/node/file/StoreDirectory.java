@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,6 +30,7 @@ import io.hearsay.internal.shm.MappedFiles;
 import org.agrona.CloseHelper;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
@@ -42,6 +45,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 final class StoreDirectory implements AutoCloseable
 {
     private static final String MARKER_FILE = "hearsay-files";
+    private static final String LOCK_FILE = MARKER_FILE + ".lock";
     private static final String FORMAT = "hearsay-files 1";
     private static final String MANIFEST = ".manifest";
     private static final String DATA = ".data";
@@ -52,8 +56,15 @@ final class StoreDirectory implements AutoCloseable
     private final Host host;
     private final Path path;
     private final Disk disk;
-    private final DirectoryLock lock;
+    private final String store;
+    /** Is null once the directory is closed, and while a deleted directory cannot be acquired again. */
+    private volatile @Nullable Ownership ownership;
     private volatile boolean isClosed;
+
+    /** The key of the locked file distinguishes it from the lock file of a later owner of the same path. */
+    private record Ownership(DirectoryLock lock, @Nullable Object lockFileKey)
+    {
+    }
 
     /** The contents of a manifest file. */
     record Entry(Manifest manifest, byte[] hashes)
@@ -65,41 +76,87 @@ final class StoreDirectory implements AutoCloseable
     {
     }
 
-    private StoreDirectory(final Host host, final Path path, final DirectoryLock lock)
+    private StoreDirectory(final Host host, final Path path, final String store)
     {
         this.host = host;
         this.path = path;
-        this.lock = lock;
+        this.store = store;
         disk = host.disk(path);
     }
 
     /** Creates or locks a directory, and throws an {@link IllegalStateException} if the store cannot use it. */
     static StoreDirectory open(final Host host, final Path path, final String store) throws IOException
     {
+        final StoreDirectory directory = new StoreDirectory(host, path, store);
+        directory.acquire();
+        return directory;
+    }
+
+    /** Creates and locks the directory again if it has been deleted. Only the agent's thread may call this method. */
+    void reacquireIfDeleted() throws IOException
+    {
+        if (isClosed)
+        {
+            throw new IOException("The file store is closed");
+        }
+        if (!isOwned() || Files.notExists(path.resolve(MARKER_FILE)))
+        {
+            release();
+            try
+            {
+                acquire();
+            }
+            catch (final IllegalStateException ex)
+            {
+                throw new IOException(ex.getMessage(), ex);
+            }
+        }
+    }
+
+    private boolean isOwned() throws IOException
+    {
+        final Ownership current = ownership;
+        try
+        {
+            return current != null && Objects.equals(current.lockFileKey(), lockFileKey());
+        }
+        catch (final NoSuchFileException _)
+        {
+            return false;
+        }
+    }
+
+    private @Nullable Object lockFileKey() throws IOException
+    {
+        return Files.readAttributes(path.resolve(LOCK_FILE), BasicFileAttributes.class).fileKey();
+    }
+
+    private void acquire() throws IOException
+    {
         if (!Files.isDirectory(path))
         {
             Files.createDirectories(path, MappedFiles.ownerOnly(path, "rwx------"));
         }
-        final DirectoryLock lock = DirectoryLock.tryAcquire(path, MARKER_FILE + ".lock");
+        final DirectoryLock lock = DirectoryLock.tryAcquire(path, LOCK_FILE);
         if (lock == null)
         {
             throw new IllegalStateException(
                 "The directory " + path + " is in use. Give each file store of each node a separate directory.");
         }
-        final StoreDirectory directory = new StoreDirectory(host, path, lock);
         try
         {
-            directory.claim(store);
-            return directory;
+            ownership = new Ownership(lock, lockFileKey());
+            claim();
         }
         catch (final IOException | RuntimeException ex)
         {
-            directory.close();
+            ownership = null;
+            CloseHelper.quietClose(lock);
             throw ex;
         }
     }
 
-    private void claim(final String store) throws IOException
+    private void claim() throws IOException
     {
         final Path marker = path.resolve(MARKER_FILE);
         if (!Files.exists(marker))
@@ -240,6 +297,7 @@ final class StoreDirectory implements AutoCloseable
     /** Gives an upload its version. The data becomes durable first, so that no manifest outlives its only copy. */
     void commit(final Upload upload, final Manifest manifest) throws IOException
     {
+        reacquireIfDeleted();
         Files.move(upload.file(), dataPath(manifest), StandardCopyOption.ATOMIC_MOVE);
         sync();
         writeManifest(manifest, upload.hashes());
@@ -250,7 +308,7 @@ final class StoreDirectory implements AutoCloseable
     void writeManifest(final Manifest manifest, final byte[] hashes) throws IOException
     {
         final byte[] head = manifest.encodeWithName();
-        replace(path.resolve(manifest.version() + MANIFEST),
+        replace(manifestPath(manifest),
             ByteBuffer.allocate(head.length + hashes.length).put(head).put(hashes).array());
     }
 
@@ -277,6 +335,11 @@ final class StoreDirectory implements AutoCloseable
         return path.resolve("hearsay-" + HexFormat.of().toHexDigits(host.random()) + ".tmp");
     }
 
+    Path manifestPath(final Manifest manifest)
+    {
+        return path.resolve(manifest.version() + MANIFEST);
+    }
+
     Path dataPath(final Manifest manifest)
     {
         return path.resolve(manifest.version() + DATA);
@@ -293,13 +356,20 @@ final class StoreDirectory implements AutoCloseable
         }
     }
 
-    void writeData(final Manifest manifest, final long position, final ByteBuffer bytes) throws IOException
+    /** Only the first chunk creates the file. Otherwise, a deletion would leave holes in place of known chunks. */
+    void writeData(final Manifest manifest, final long position, final ByteBuffer bytes, final boolean isFirst)
+        throws IOException
     {
         final Path file = dataPath(manifest);
-        try (FileChannel channel = FileChannel.open(file, CREATE, WRITE))
+        try (FileChannel channel = openData(file, isFirst))
         {
             write(file, channel, position, bytes);
         }
+    }
+
+    private static FileChannel openData(final Path file, final boolean mayCreate) throws IOException
+    {
+        return mayCreate ? FileChannel.open(file, CREATE, WRITE) : FileChannel.open(file, WRITE);
     }
 
     private void write(final Path file, final FileChannel channel, final long position, final ByteBuffer bytes)
@@ -316,7 +386,7 @@ final class StoreDirectory implements AutoCloseable
     void syncData(final Manifest manifest) throws IOException
     {
         final Path file = dataPath(manifest);
-        try (FileChannel channel = FileChannel.open(file, CREATE, WRITE))
+        try (FileChannel channel = openData(file, manifest.length() == 0))
         {
             disk.force(file, channel.truncate(manifest.length()), true);
         }
@@ -336,26 +406,16 @@ final class StoreDirectory implements AutoCloseable
 
     void deleteManifest(final Manifest manifest)
     {
-        delete(path.resolve(manifest.version() + MANIFEST));
+        delete(manifestPath(manifest));
     }
 
     /** Deletes a file unless the directory may have another owner. A leftover is deleted after the next start. */
     void delete(final Path file)
     {
-        if (!isClosed)
+        if (ownership != null)
         {
             file.toFile().delete();
         }
-    }
-
-    /** Describes a failed write in one sentence. */
-    String explain(final IOException failure)
-    {
-        if (Files.notExists(path))
-        {
-            return "The store's directory " + path + " was deleted while the store was open.";
-        }
-        return "Writing to " + path + " has failed: " + failure + ".";
     }
 
     Path path()
@@ -367,6 +427,16 @@ final class StoreDirectory implements AutoCloseable
     public void close()
     {
         isClosed = true;
-        CloseHelper.quietClose(lock);
+        release();
+    }
+
+    private void release()
+    {
+        final Ownership previous = ownership;
+        ownership = null;
+        if (previous != null)
+        {
+            CloseHelper.quietClose(previous.lock());
+        }
     }
 }
