@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 
 import static io.hearsay.perf.baselines.TypedHearsayProduct.builder;
-import static io.hearsay.perf.baselines.TypedHearsayProduct.builderWithoutKey;
 
 /**
  * Creates the messaging systems that the benchmarks compare.
@@ -97,12 +96,8 @@ public final class Baselines
             case ATTACHED ->
                 new TypedHearsayProduct(spec, Hearsay.builder().attach(spec.engineDirectory()), null, handler);
             case "hearsay-direct" -> new TypedHearsayProduct(spec, builder(spec), Hearsay.directExecutor(), handler);
-            case "hearsay-no-warm-up" ->
-                new TypedHearsayProduct(spec, builder(spec).option("hearsay.warmUp", "false"), null, handler);
             case "hearsay-tcp" ->
                 new TypedHearsayProduct(spec, builder(spec).option("hearsay.transport", "tcp"), null, handler);
-            case "hearsay-certificates" ->
-                new TypedHearsayProduct(spec, builderWithoutKey(spec).certificates(spec.certificates()), null, handler);
             case POLLING -> new HearsayProduct(spec, new GossipEngine.Context(), handler);
             case "hearsay-max-lag" ->
                 new HearsayProduct(spec, new GossipEngine.Context().option("hearsay.maxLag", "500ms"), handler);
@@ -112,7 +107,6 @@ public final class Baselines
             case "hazelcast" -> new HazelcastProduct(spec, handler);
             case "jgroups" -> new JGroupsProduct(spec, JGroupsProduct.Profile.THROUGHPUT, handler);
             case "jgroups-low-latency" -> new JGroupsProduct(spec, JGroupsProduct.Profile.LOW_LATENCY, handler);
-            case "jgroups-nagle" -> new JGroupsProduct(spec, JGroupsProduct.Profile.NAGLE, handler);
             case "map", "caffeine" -> new LocalProduct();
             case "chronicle" -> new ChronicleProduct(spec);
             case "nats" -> new NatsProduct(spec, false, handler);

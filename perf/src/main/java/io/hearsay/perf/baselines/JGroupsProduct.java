@@ -57,9 +57,6 @@ final class JGroupsProduct implements Product
 
     enum Profile
     {
-        /** Leaves <code>tcp_nodelay</code> off, as <code>tcp.xml</code> does. */
-        NAGLE,
-
         /** Turns <code>tcp_nodelay</code> on. */
         THROUGHPUT,
 
@@ -125,7 +122,7 @@ final class JGroupsProduct implements Product
         transport.put("bind_port", Integer.toString(spec.address().getPort()));
         transport.put("diag.enabled", "false");
         transport.put("stats", "false");
-        transport.put("tcp_nodelay", Boolean.toString(profile != Profile.NAGLE));
+        transport.put("tcp_nodelay", "true");
         // Flow control admits 32,000 short messages, but the default queue drops all beyond 16,000. Their
         // retransmission waits for a timer, which stalls a flood for a second at a time.
         transport.put("bundler.capacity", "128k");

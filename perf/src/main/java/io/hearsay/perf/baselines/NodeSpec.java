@@ -1,6 +1,5 @@
 package io.hearsay.perf.baselines;
 
-import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.crypto.keys.KeyFile;
 
 import java.io.IOException;
@@ -50,18 +49,6 @@ public record NodeSpec(int index, List<InetSocketAddress> addresses, boolean isR
     Path journalDirectory()
     {
         return Path.of(System.getProperty(JOURNAL_PROPERTY));
-    }
-
-    /** Returns the directory with the certificate that all nodes share, which the first node creates. */
-    Path certificates()
-    {
-        final Path certificates = directory.resolve("tls");
-        if (index == 0)
-        {
-            final TestCa ca = new TestCa("benchmark");
-            ca.issue("node").writeTo(certificates, ca);
-        }
-        return certificates;
     }
 
     /** Returns the key file of a Hearsay cluster, which the first node creates. A journal keeps its key. */

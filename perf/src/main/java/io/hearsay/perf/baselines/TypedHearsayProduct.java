@@ -37,13 +37,9 @@ final class TypedHearsayProduct implements Product
     /** Returns a builder for a node with its own engine and the cluster's key. */
     static HearsayBuilder builder(final NodeSpec spec) throws IOException
     {
-        return builderWithoutKey(spec).keyFile(spec.keyFile());
-    }
-
-    static HearsayBuilder builderWithoutKey(final NodeSpec spec)
-    {
         return Hearsay.builder().option("hearsay.nodeName", "node-" + spec.index()).bind(NodeSpec.text(spec.address()))
-            .option("hearsay.discovery", NodeSpec.text(spec.seed())).directory(spec.engineDirectory());
+            .option("hearsay.discovery", NodeSpec.text(spec.seed())).directory(spec.engineDirectory())
+            .keyFile(spec.keyFile());
     }
 
     /** Starts a node. If the executor is null, the listeners run on the default threads. */
