@@ -53,6 +53,7 @@ public enum Excuse
 
     // A subscriber received a message that was confirmed before it started.
     START_WITH_PUBLISHER,
+    START_WITHOUT_PUBLISHER,
 
     // An unreliable durable consumer got a gap.
     CONSUMER_SHARES_GAP,
