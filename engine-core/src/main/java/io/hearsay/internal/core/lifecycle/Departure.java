@@ -53,7 +53,10 @@ public final class Departure
 
     private final CycleClock clock;
     private final Timer timer;
-    /** The timers that run until the departure, because the other members need their results. */
+    /**
+     * The timers that run until the departure, because the other members need their results. Afterwards, a member that
+     * closes no longer notifies this node, so its exit would look like a failure.
+     */
     private final List<Timer> servingTimers;
     private final Conditions conditions;
     private final PeerTable peers;
@@ -88,7 +91,8 @@ public final class Departure
     {
         clock = env.clock();
         timer = env.timer(TimerId.DEPARTURE).handler(this::onCycle);
-        servingTimers = Stream.of(TimerId.REPAIR, TimerId.MEMBER_SYNC, TimerId.TABLE_SYNC).map(env::timer).toList();
+        servingTimers = Stream.of(TimerId.REPAIR, TimerId.MEMBER_SYNC, TimerId.TABLE_SYNC, TimerId.EXIT_DETECTION)
+            .map(env::timer).toList();
         conditions = env.conditions();
         this.peers = peers;
         this.sender = sender;

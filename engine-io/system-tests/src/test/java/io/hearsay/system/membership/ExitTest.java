@@ -5,10 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
+import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.Receipt;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.spi.EventLog;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.simnet.SimulatedLink;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +64,23 @@ class ExitTest extends HostsFixture
         simulation.run(ofMillis(150)); // The host retransmits the end of the connection only after 200 ms.
 
         assertEquals(2, node(0).members().size());
+    }
+
+    @Test
+    void shouldNotReportTheExitOfAMemberThatClosesAtTheSameTime()
+    {
+        network.defaultLink(SimulatedLink.LAN.withDelay(20_000_000, 20_000_000));
+        startCluster(3);
+        final List<Member.Event> events = new ArrayList<>();
+        node(0).onMember((event, _) -> events.add(event));
+        network.filter((from, to, packet) -> !from.equals(addresses.get(1)) || !to.equals(addresses.get(0)) ||
+            !PacketFlyweight.isLeaving(new UnsafeBuffer(packet), 0));
+
+        hosts.get(1).newScheduler("closer").execute(() -> close(1));
+        close(0);
+
+        assertEquals(Hearsay.State.CLOSED, node(1).state());
+        assertFalse(events.contains(Member.Event.FAILED), events::toString);
     }
 
     @Tag("ci")
