@@ -1,9 +1,12 @@
 package io.hearsay.internal.codec;
 
 import java.util.Comparator;
+import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.Spliterator;
 import java.util.concurrent.PriorityBlockingQueue;
 
 import org.jspecify.annotations.NullMarked;
@@ -17,10 +20,15 @@ final class SortedContainers
     {
     }
 
-    static boolean isSorted(final Class<?> type)
+    static boolean mayBeSorted(final Class<?> type)
     {
         return SortedMap.class.isAssignableFrom(type) || SortedSet.class.isAssignableFrom(type) ||
-            isPriorityQueue(type);
+            isPriorityQueue(type) || isWrapper(type);
+    }
+
+    private static boolean isWrapper(final Class<?> type)
+    {
+        return type.getName().startsWith("java.util.Collections$");
     }
 
     static boolean isPriorityQueue(final Class<?> type)
@@ -48,6 +56,21 @@ final class SortedContainers
         {
             comparator = queue.comparator();
         }
+        else if (value instanceof Map<?, ?> map && isWrapper(value.getClass()))
+        {
+            comparator = wrappedComparatorOf(map.keySet());
+        }
+        else if (value instanceof Set<?> set && isWrapper(value.getClass()))
+        {
+            comparator = wrappedComparatorOf(set);
+        }
         return Comparator.naturalOrder().equals(comparator) ? null : comparator;
+    }
+
+    /** A wrapper hides the class of its container, but returns the container's spliterator. */
+    private static @Nullable Comparator<?> wrappedComparatorOf(final Set<?> wrapper)
+    {
+        final Spliterator<?> elements = wrapper.spliterator();
+        return elements.hasCharacteristics(Spliterator.SORTED) ? elements.getComparator() : null;
     }
 }

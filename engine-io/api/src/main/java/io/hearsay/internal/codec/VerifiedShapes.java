@@ -211,7 +211,7 @@ final class VerifiedShapes
             if (type.isArray() || JsonClass.isJdk(type) || type.getPackageName().equals("kotlin.collections"))
             {
                 final Shape container = containerShape(type, nesting + 1);
-                if (container == null || !SortedContainers.isSorted(type))
+                if (container == null || !SortedContainers.mayBeSorted(type))
                 {
                     return container;
                 }

@@ -6,6 +6,7 @@ import java.net.URI;
 import java.sql.Timestamp;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Date;
 import java.util.HashMap;
@@ -529,6 +530,25 @@ class JsonFidelityTest
 
         final Codec<Box<Queue<Integer>>> queues = version.codec(new GenericType<>() {});
         assertRefused(queues, new Box<>(new PriorityQueue<>()), "content", "PriorityQueue");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldRefuseComparatorBehindAWrapper(final JacksonVersion version) throws Exception
+    {
+        final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        final Codec<Box<Map<String, String>>> maps = version.codec(new GenericType<>() {});
+        maps.encode(new Box<>(Collections.unmodifiableMap(new HashMap<>())));
+        maps.encode(new Box<>(Collections.unmodifiableMap(new TreeMap<>())));
+        maps.encode(new Box<>(Collections.emptyMap()));
+        maps.encode(new Box<>(Collections.singletonMap("Host", "a")));
+        assertRefused(maps, new Box<>(Collections.unmodifiableMap(headers)), "content", "comparator");
+        assertRefused(maps, new Box<>(Collections.synchronizedMap(headers)), "content", "comparator");
+
+        final Codec<Box<Set<String>>> sets = version.codec(new GenericType<>() {});
+        sets.encode(new Box<>(Collections.unmodifiableSet(new TreeSet<>())));
+        sets.encode(new Box<>(Collections.singleton("Host")));
+        assertRefused(sets, new Box<>(Collections.unmodifiableSet(headers.keySet())), "content", "comparator");
     }
 
     @ParameterizedTest
