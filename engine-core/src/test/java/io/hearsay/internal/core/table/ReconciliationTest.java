@@ -199,8 +199,8 @@ class ReconciliationTest
     @Test
     void shouldTransferLittleToRepairFewDifferences()
     {
-        final TestReplica large = new TestReplica(4, 16 * 1024 * 1024);
-        final TestReplica copy = new TestReplica(5, 16 * 1024 * 1024);
+        final TestReplica large = new TestReplica(4, 32 * 1024 * 1024);
+        final TestReplica copy = new TestReplica(5, 32 * 1024 * 1024);
         final int count = Seeded.count(20_000, 100_000);
         IntStream.range(0, count).forEach(i -> copy.receive(large.put("key-" + i, "v".repeat(20))));
         IntStream.range(0, 10).forEach(i -> large.put("key-" + i, "changed"));
