@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ import io.hearsay.Member;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.options.OptionText;
+import io.hearsay.internal.host.Arguments;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.launch.EngineInputs;
 import io.hearsay.internal.launch.EngineLauncher;
@@ -50,6 +52,7 @@ public interface GossipEngine extends AutoCloseable
      */
     static GossipEngine launch(final Context context)
     {
+        Objects.requireNonNull(context, "context");
         return new EngineLauncher(context.inputs, null, OwnerView.NONE, (resources, engine) -> {})
             .launch(() -> WarmUp.preload(context.inputs, NodeBuilder::new));
     }
@@ -63,6 +66,7 @@ public interface GossipEngine extends AutoCloseable
      */
     static GossipEngine of(final Hearsay node)
     {
+        Objects.requireNonNull(node, "node");
         return Node.of(node).engine();
     }
 
@@ -77,6 +81,8 @@ public interface GossipEngine extends AutoCloseable
      */
     static HearsayBuilder configure(final HearsayBuilder builder, final Consumer<Context> customizer)
     {
+        Objects.requireNonNull(builder, "builder");
+        Objects.requireNonNull(customizer, "customizer");
         customizer.accept(new Context(NodeBuilder.of(builder).engineOptions()));
         return builder;
     }
@@ -84,6 +90,10 @@ public interface GossipEngine extends AutoCloseable
     /**
      * Returns the agent that performs the engine's duty cycle. A {@code CompositeAgent} closes its agents in order, so
      * put this agent last. The others can then still publish while they close.
+     * <p>
+     * After {@link #close()}, the agent throws an expected <code>AgentTerminationException</code>. That stops its
+     * runner or invoker, which closes any other agents in the same {@code CompositeAgent}. To keep them running, close
+     * the engine with {@link #requestClose()}.
      *
      * @return the agent, which the caller must run and close, for example with an {@link AgentInvoker}.
      * @throws IllegalStateException if {@link Context#externalAgent} is not enabled.
@@ -190,7 +200,7 @@ public interface GossipEngine extends AutoCloseable
      *
      * @param tags the new tags, as described for {@link Context#tags}.
      * @throws IllegalArgumentException if a tag is invalid or the tags are too long.
-     * @throws IllegalStateException if the engine is closed.
+     * @throws IllegalStateException if the engine is closing or closed.
      */
     void updateTags(Map<String, String> tags);
 
@@ -216,16 +226,16 @@ public interface GossipEngine extends AutoCloseable
      * calls have no further effect. This method allocates.
      * <p>
      * This method blocks until the port and the directory are released. With {@link Context#externalAgent}, the caller
-     * runs the remaining duty cycles, whether or not the agent is still running. A call from within the engine's own
-     * duty cycle, such as from its error handler, works like {@link #requestClose()}.
+     * runs the remaining duty cycles, and the runner or invoker of the {@linkplain #agent() agent} then stops. A call
+     * from within the engine's own duty cycle, such as from its error handler, works like {@link #requestClose()}.
      */
     @Override
     void close();
 
     /**
      * Begins to {@linkplain #close() close} the engine without blocking, for a thread that must keep running other
-     * agents. The following duty cycles carry out the shutdown, until {@link #isClosed()} returns true. This method
-     * allocates.
+     * agents. The following duty cycles carry out the shutdown, until {@link #isClosed()} returns true. The agent's
+     * runner or invoker keeps running, even after a later call to {@link #close()}. This method allocates.
      */
     void requestClose();
 
@@ -273,6 +283,7 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context directory(final Path path)
         {
+            Objects.requireNonNull(path, "path");
             return option(EngineProperty.DIRECTORY.key(), path.toString());
         }
 
@@ -297,6 +308,7 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context tags(final Map<String, String> tags)
         {
+            Arguments.requireElements(tags, "tags");
             return option(EngineProperty.TAGS.key(), OptionText.ofTags(tags));
         }
 
@@ -321,6 +333,7 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context journal(final Path path)
         {
+            Objects.requireNonNull(path, "path");
             return option(EngineProperty.JOURNAL.key(), path.toString());
         }
 
@@ -334,6 +347,7 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context discovery(final String... sources)
         {
+            Arguments.requireElements(sources, "sources");
             inputs.discovery(sources);
             return this;
         }
@@ -370,6 +384,7 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context passphrase(final String passphrase)
         {
+            Objects.requireNonNull(passphrase, "passphrase");
             return passphrase(passphrase.toCharArray());
         }
 
@@ -382,6 +397,7 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context passphrase(final char[] passphrase)
         {
+            Objects.requireNonNull(passphrase, "passphrase");
             inputs.passphrase(passphrase);
             return this;
         }
@@ -395,6 +411,7 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context passphraseFile(final Path file)
         {
+            Objects.requireNonNull(file, "file");
             inputs.passphraseFile(file);
             return this;
         }
@@ -409,6 +426,7 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context key(final byte[] key)
         {
+            Objects.requireNonNull(key, "key");
             inputs.key(key);
             return this;
         }
@@ -423,6 +441,7 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context keyFile(final Path... files)
         {
+            Arguments.requireElements(files, "files");
             inputs.keyFile(files);
             return this;
         }
@@ -435,6 +454,7 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context certificates(final Path directory)
         {
+            Objects.requireNonNull(directory, "directory");
             return option(EngineProperty.CERTIFICATES.key(), directory.toString());
         }
 
@@ -473,6 +493,7 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context option(final String key, final String text)
         {
+            Objects.requireNonNull(key, "key");
             inputs.set(key, text);
             return this;
         }
@@ -501,6 +522,7 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context maxLag(final Duration lag)
         {
+            Objects.requireNonNull(lag, "lag");
             return option(EngineOption.MAX_LAG.key(), TimeUnit.NANOSECONDS.convert(lag) + "ns");
         }
 

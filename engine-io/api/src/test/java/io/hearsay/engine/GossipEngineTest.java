@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -17,13 +18,17 @@ import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.launch.TestInputs;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.CompositeAgent;
+import org.agrona.concurrent.DynamicCompositeAgent;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -290,12 +295,54 @@ class GossipEngineTest
             assertFalse(a.isClosed());
             // Engine a needs further duty cycles to notify engine b of its departure.
             await(a::isClosed, invoker::invoke);
+            a.close();
             invoker.invoke();
             assertFalse(b.isClosed());
             assertTrue(invoker.isRunning());
         }
 
         assertTrue(b.isClosed());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldStopItsAgentRunnerWithoutAnErrorWhenClosed(final boolean isShared)
+    {
+        final GossipEngine engine = launch(context("a").externalAgent(true));
+        final Agent agent =
+            isShared ? new CompositeAgent(new DynamicCompositeAgent("service"), engine.agent()) : engine.agent();
+        try (AgentRunner runner = new AgentRunner(engine.blockingIdleStrategy(), errors::add, null, agent))
+        {
+            AgentRunner.startOnThread(runner);
+
+            engine.close();
+
+            await(runner::isClosed, () -> {});
+        }
+    }
+
+    @Test
+    void shouldStopItsAgentInvokerWithoutAnErrorWhenClosed()
+    {
+        final GossipEngine engine = launch(context("a").externalAgent(true));
+        final AgentInvoker invoker = new AgentInvoker(errors::add, null, engine.agent());
+        invoker.start();
+
+        engine.close();
+        invoker.invoke();
+
+        assertTrue(invoker.isClosed());
+    }
+
+    @Test
+    void shouldRefuseNewTagsWhileClosing()
+    {
+        final GossipEngine engine = launch(context("a").externalAgent(true));
+
+        engine.requestClose();
+
+        assertFalse(engine.isClosed());
+        assertThrows(IllegalStateException.class, () -> engine.updateTags(Map.of("zone", "2")));
     }
 
     @Test

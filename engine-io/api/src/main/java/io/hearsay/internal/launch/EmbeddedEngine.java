@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -19,6 +20,7 @@ import io.hearsay.internal.engine.CounterReader;
 import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.engine.EngineTasks;
+import io.hearsay.internal.host.Arguments;
 import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
@@ -94,6 +96,7 @@ public final class EmbeddedEngine implements GossipEngine
     @Override
     public GossipClient newClient(final ClientContext context)
     {
+        Objects.requireNonNull(context, "context");
         if (isClosing || isClosed())
         {
             throw new IllegalStateException("Cannot attach a client, because the engine is closed.");
@@ -122,6 +125,7 @@ public final class EmbeddedEngine implements GossipEngine
     @Override
     public long counter(final String name)
     {
+        Objects.requireNonNull(name, "name");
         return counters.get(CounterDescriptor.of(CounterScope.ENGINE).stream()
             .filter(descriptor -> descriptor.label().equals(name)).findFirst()
             .orElseThrow(
@@ -143,6 +147,7 @@ public final class EmbeddedEngine implements GossipEngine
     @Override
     public boolean awaitMembers(final int count, final long timeout, final TimeUnit unit)
     {
+        Objects.requireNonNull(unit, "unit");
         return stateWait.await(count, unit.toNanos(timeout), memberCount);
     }
 
@@ -173,7 +178,8 @@ public final class EmbeddedEngine implements GossipEngine
     @Override
     public void updateTags(final Map<String, String> tags)
     {
-        if (isClosed())
+        Arguments.requireElements(tags, "tags");
+        if (isClosing || isClosed())
         {
             throw new IllegalStateException("Cannot update the tags, because the engine is closed.");
         }
@@ -228,6 +234,10 @@ public final class EmbeddedEngine implements GossipEngine
     @Override
     public void close()
     {
+        if (!isClosing && !agent.isCurrentThread()) // An earlier requestClose() has chosen to keep the runner.
+        {
+            agent.stopRunnerWhenClosed();
+        }
         if (isEngineThread() || DirectCall.isActive())
         {
             closeInBackground();

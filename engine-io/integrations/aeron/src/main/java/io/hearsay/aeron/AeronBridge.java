@@ -46,7 +46,7 @@ public interface AeronBridge extends Agent, AutoCloseable
      */
     static AeronBridge connect(final Context context)
     {
-        context.validate();
+        Objects.requireNonNull(context, "context").validate();
         return new DefaultAeronBridge(context.options());
     }
 
@@ -54,6 +54,7 @@ public interface AeronBridge extends Agent, AutoCloseable
      * Maintains the bridge's connections to Hearsay and Aeron, and forwards pending messages between the two systems.
      *
      * @return the amount of work done, or 0 if the bridge is idle or closed.
+     * @throws org.agrona.concurrent.AgentTerminationException to stop the runner, as {@link #close()} describes.
      */
     @Override
     int doWork();
@@ -103,7 +104,8 @@ public interface AeronBridge extends Agent, AutoCloseable
     /**
      * Disconnects this bridge from Aeron and from the Hearsay engine. Messages that Aeron or the engine has already
      * accepted from the bridge are still delivered. If the bridge is in a duty cycle, its resources are released when
-     * that cycle ends. Idempotent.
+     * that cycle ends. An <code>AgentRunner</code> or <code>AgentInvoker</code> that runs only this bridge then stops,
+     * whereas a <code>CompositeAgent</code> keeps running its other agents. Idempotent.
      */
     @Override
     void close();
@@ -253,7 +255,7 @@ public interface AeronBridge extends Agent, AutoCloseable
          */
         public Context origins(final Origins filter)
         {
-            origins = Objects.requireNonNull(filter, "wanted");
+            origins = Objects.requireNonNull(filter, "filter");
             return this;
         }
 

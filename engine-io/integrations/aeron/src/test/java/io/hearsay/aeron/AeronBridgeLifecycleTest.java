@@ -6,17 +6,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.hearsay.engine.ClientContext;
 import io.hearsay.internal.aeron.StreamAddress;
 import io.hearsay.internal.core.testing.Seeded;
+import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.YieldingIdleStrategy;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 import static io.hearsay.aeron.BridgeFixture.IPC;
@@ -171,6 +174,46 @@ class AeronBridgeLifecycleTest
             }
             fixture.await(() -> fixture.engines.get(0).counter("clients") == 0, "both bridges to detach");
         }
+    }
+
+    @Test
+    void shouldStopOnlyARunnerThatRunsNoOtherAgentWhenClosed()
+    {
+        try (BridgeFixture fixture = new BridgeFixture(directory))
+        {
+            fixture.startEngines(1);
+            final List<Throwable> errors = new CopyOnWriteArrayList<>();
+            final AeronBridge alone = AeronBridge.connect(fixture.context(0).republish(1, IPC, 5));
+            final AeronBridge shared = AeronBridge.connect(fixture.context(0).republish(1, IPC, 5));
+            try (AgentRunner runner = new AgentRunner(YieldingIdleStrategy.INSTANCE, errors::add, null, alone);
+                AgentInvoker invoker = new AgentInvoker(errors::add, null, new CompositeAgent(shared)))
+            {
+                AgentRunner.startOnThread(runner);
+                invoker.start();
+
+                alone.close();
+                shared.close();
+
+                fixture.await(runner::isClosed, "the runner to stop");
+                invoker.invoke();
+                assertTrue(invoker.isRunning());
+                assertEquals(List.of(), errors);
+            }
+        }
+    }
+
+    @Test
+    void shouldNameNullArguments()
+    {
+        assertNamed("context", () -> AeronBridge.connect(null));
+        assertNamed("channel", () -> context().republish(1, null, 5));
+        assertNamed("channel", () -> context().subscribe(null, 5, 1));
+        assertNamed("filter", () -> context().origins(null));
+    }
+
+    private static void assertNamed(final String name, final Executable call)
+    {
+        assertEquals(name, assertThrows(NullPointerException.class, call).getMessage());
     }
 
     @Test

@@ -4,13 +4,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.hearsay.aeron.AeronBridge;
 import io.hearsay.aeron.AeronBridgeCounter;
 import io.hearsay.engine.GossipClient;
+import io.hearsay.internal.host.AgentTermination;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SystemNanoClock;
 
 /** Runs the bridge's duty cycle. If the bridge is closed during a cycle, the agent thread releases its resources. */
@@ -35,6 +39,7 @@ public final class DefaultAeronBridge implements AeronBridge
     private final long intervalNs;
     private long checkDeadlineNs = SystemNanoClock.INSTANCE.nanoTime();
     private boolean isGossipClosed;
+    private boolean hasSeenClose;
 
     public DefaultAeronBridge(final BridgeOptions options)
     {
@@ -79,6 +84,11 @@ public final class DefaultAeronBridge implements AeronBridge
     {
         if (!state.compareAndSet(IDLE, WORKING))
         {
+            if (!hasSeenClose && state.get() == CLOSED)
+            {
+                hasSeenClose = true;
+                stopIfRunner(StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).getCallerClass());
+            }
             return 0;
         }
 
@@ -92,6 +102,15 @@ public final class DefaultAeronBridge implements AeronBridge
             {
                 free();
             }
+        }
+    }
+
+    /** Any other caller, such as a composite agent, may run further agents that must outlive the bridge. */
+    private static void stopIfRunner(final Class<?> caller)
+    {
+        if (caller == AgentRunner.class || caller == AgentInvoker.class)
+        {
+            throw AgentTermination.expected("The Aeron bridge is closed.");
         }
     }
 
@@ -139,7 +158,7 @@ public final class DefaultAeronBridge implements AeronBridge
     @Override
     public long counter(final AeronBridgeCounter counter)
     {
-        return counters.get(counter);
+        return counters.get(Objects.requireNonNull(counter, "counter"));
     }
 
     @Override

@@ -12,7 +12,7 @@ public record StreamAddress(String channel, int streamId)
 {
     public StreamAddress
     {
-        ChannelUri.parse(channel);
+        ChannelUri.parse(Objects.requireNonNull(channel, "channel"));
     }
 
     /**
