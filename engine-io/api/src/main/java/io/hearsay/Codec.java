@@ -32,13 +32,13 @@ public interface Codec<T>
             @Override
             public byte[] encode(final String value)
             {
-                return value.getBytes(StandardCharsets.UTF_8);
+                return Objects.requireNonNull(value, "value").getBytes(StandardCharsets.UTF_8);
             }
 
             @Override
             public String decode(final byte[] bytes)
             {
-                return new String(bytes, StandardCharsets.UTF_8);
+                return new String(Objects.requireNonNull(bytes, "bytes"), StandardCharsets.UTF_8);
             }
 
             @Override
@@ -66,13 +66,13 @@ public interface Codec<T>
             @Override
             public byte[] encode(final byte[] value)
             {
-                return value;
+                return Objects.requireNonNull(value, "value");
             }
 
             @Override
             public byte[] decode(final byte[] bytes)
             {
-                return bytes;
+                return Objects.requireNonNull(bytes, "bytes");
             }
         }
         return Bytes.INSTANCE;
@@ -106,6 +106,7 @@ public interface Codec<T>
      */
     static <T> Codec<T> json(final Class<T> type)
     {
+        Objects.requireNonNull(type, "type");
         return DefaultCodecs.get(type, () -> JsonCodecs.create(type));
     }
 
@@ -124,6 +125,7 @@ public interface Codec<T>
      */
     static <T> Codec<T> json(final Class<T> type, final Object mapper)
     {
+        Objects.requireNonNull(type, "type");
         return JsonCodecs.create(type, mapper);
     }
 
@@ -141,6 +143,7 @@ public interface Codec<T>
      */
     static <T> Codec<T> json(final GenericType<T> type)
     {
+        Objects.requireNonNull(type, "type");
         return DefaultCodecs.get(type.getClass(), () -> JsonCodecs.create(type.type()));
     }
 
@@ -156,6 +159,7 @@ public interface Codec<T>
      */
     static <T> Codec<T> json(final GenericType<T> type, final Object mapper)
     {
+        Objects.requireNonNull(type, "type");
         return JsonCodecs.create(type.type(), mapper);
     }
 

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
@@ -11,6 +12,7 @@ import javax.sql.DataSource;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.options.OptionText;
+import io.hearsay.internal.host.Arguments;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
@@ -76,6 +78,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder transport(final Transport transport)
     {
+        Objects.requireNonNull(transport, "transport");
         return option(EngineProperty.TRANSPORT.key(), transport.name().toLowerCase(Locale.ROOT));
     }
 
@@ -152,6 +155,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder tags(final Map<String, String> tags)
     {
+        Arguments.requireElements(tags, "tags");
         return option(EngineProperty.TAGS.key(), OptionText.ofTags(tags));
     }
 
@@ -240,6 +244,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder acceptedAlgorithms(final String... names)
     {
+        Arguments.requireElements(names, "names");
         return option("hearsay.acceptedAlgorithms", String.join(",", names));
     }
 
@@ -256,6 +261,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder certificates(final Path directory)
     {
+        Objects.requireNonNull(directory, "directory");
         return option(EngineProperty.CERTIFICATES.key(), directory.toString());
     }
 
@@ -271,6 +277,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder allowedIdentities(final String... patterns)
     {
+        Arguments.requireElements(patterns, "patterns");
         return option("hearsay.allowedIdentities", String.join(",", patterns));
     }
 
@@ -284,6 +291,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder authorizationFile(final Path file)
     {
+        Objects.requireNonNull(file, "file");
         return option(EngineProperty.AUTHORIZATION_FILE.key(), file.toString());
     }
 
@@ -295,6 +303,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder directory(final Path directory)
     {
+        Objects.requireNonNull(directory, "directory");
         return option(EngineProperty.DIRECTORY.key(), directory.toString());
     }
 
@@ -307,6 +316,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder journal(final Path directory)
     {
+        Objects.requireNonNull(directory, "directory");
         return option(EngineProperty.JOURNAL.key(), directory.toString());
     }
 
@@ -318,6 +328,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder journalSync(final JournalSync policy)
     {
+        Objects.requireNonNull(policy, "policy");
         return option("hearsay.journalSync", policy.name().toLowerCase(Locale.ROOT));
     }
 
@@ -352,6 +363,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder journalAge(final Duration age)
     {
+        Objects.requireNonNull(age, "age");
         return option("hearsay.journalAge", TimeUnit.NANOSECONDS.convert(age) + "ns");
     }
 
@@ -363,6 +375,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder peerTimeout(final Duration timeout)
     {
+        Objects.requireNonNull(timeout, "timeout");
         return option("hearsay.peerTimeout", TimeUnit.NANOSECONDS.convert(timeout) + "ns");
     }
 
@@ -374,6 +387,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder deliveryTimeout(final Duration timeout)
     {
+        Objects.requireNonNull(timeout, "timeout");
         return option("hearsay.deliveryTimeout", TimeUnit.NANOSECONDS.convert(timeout) + "ns");
     }
 
@@ -385,6 +399,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder closeTimeout(final Duration timeout)
     {
+        Objects.requireNonNull(timeout, "timeout");
         return option("hearsay.closeTimeout", TimeUnit.NANOSECONDS.convert(timeout) + "ns");
     }
 
@@ -411,6 +426,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder maxLag(final Duration lag)
     {
+        Objects.requireNonNull(lag, "lag");
         return option(EngineOption.MAX_LAG.key(), TimeUnit.NANOSECONDS.convert(lag) + "ns");
     }
 
@@ -488,6 +504,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder maxBlockTime(final Duration time)
     {
+        Objects.requireNonNull(time, "time");
         return option(EngineOption.MAX_BLOCK_TIME.key(), TimeUnit.NANOSECONDS.convert(time) + "ns");
     }
 

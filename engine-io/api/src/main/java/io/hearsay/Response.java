@@ -3,6 +3,8 @@ package io.hearsay;
 import java.util.Map;
 import java.util.Objects;
 
+import io.hearsay.internal.host.Arguments;
+
 /**
  * The response of an {@link Endpoint} together with headers. Either side may instead use the codec of the value alone.
  * <pre>{@code
@@ -25,6 +27,7 @@ public record Response<T>(T value, Map<String, String> headers)
     public Response
     {
         Objects.requireNonNull(value, "value");
+        Arguments.requireElements(headers, "headers");
         headers = Map.copyOf(headers);
     }
 

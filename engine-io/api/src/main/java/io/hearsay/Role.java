@@ -1,5 +1,6 @@
 package io.hearsay;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -30,6 +31,15 @@ public interface Role extends AutoCloseable
      */
     record State(boolean isHeld, Optional<Member> holder, long term)
     {
+        /**
+         * Creates a state.
+         *
+         * @throws NullPointerException if the holder is null instead of empty.
+         */
+        public State
+        {
+            Objects.requireNonNull(holder, "holder");
+        }
     }
 
     /**

@@ -112,6 +112,7 @@ public final class ClientContext
      */
     public ClientContext topics(final int... topicsToDeliver)
     {
+        Objects.requireNonNull(topicsToDeliver, "topicsToDeliver");
         final int[] distinct = Arrays.stream(topicsToDeliver).sorted().distinct().toArray();
         if (distinct.length == 0 || distinct.length > MAX_TOPICS)
         {

@@ -2,6 +2,7 @@ package io.hearsay.engine;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.GapCause;
@@ -116,6 +117,8 @@ public interface GossipClient extends AutoCloseable
      */
     static GossipClient attach(final Path directory, final ClientContext context)
     {
+        Objects.requireNonNull(directory, "directory");
+        Objects.requireNonNull(context, "context");
         return EngineClient.attach(directory, null, context, Host.CURRENT.get());
     }
 

@@ -2,6 +2,7 @@ package io.hearsay.engine;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -85,6 +86,7 @@ public final class History
      */
     public static History inJournalSince(final Instant time)
     {
+        Objects.requireNonNull(time, "time");
         // The conversion saturates, so that Instant.MIN and Instant.MAX work.
         return new History(Kind.SINCE_TIME, TimeUnit.MILLISECONDS.convert(Duration.between(Instant.EPOCH, time)));
     }

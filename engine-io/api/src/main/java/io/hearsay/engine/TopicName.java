@@ -3,6 +3,7 @@ package io.hearsay.engine;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 
 import io.hearsay.Topic;
 import io.hearsay.internal.core.wire.HeaderBlock;
@@ -59,6 +60,7 @@ public final class TopicName
      */
     public static TopicName of(final String name)
     {
+        Objects.requireNonNull(name, "name");
         JvmFlags.require();
         final byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
         if (bytes.length == 0 || bytes.length > MAX_LENGTH)
@@ -85,6 +87,7 @@ public final class TopicName
     public static @Nullable TopicName read(
         final int topic, final DirectBuffer buffer, final int offset, final int length)
     {
+        Objects.requireNonNull(buffer, "buffer");
         final int nameLength = TopicPrefix.nameLength(topic, buffer, offset, length);
         if (nameLength == 0)
         {
@@ -126,6 +129,7 @@ public final class TopicName
      */
     public int putPrefix(final MutableDirectBuffer buffer, final int offset)
     {
+        Objects.requireNonNull(buffer, "buffer");
         buffer.putBytes(offset, prefix);
         return offset + prefix.length;
     }
@@ -141,6 +145,7 @@ public final class TopicName
      */
     public boolean matches(final int topic, final DirectBuffer buffer, final int offset, final int length)
     {
+        Objects.requireNonNull(buffer, "buffer");
         final int skipped = TopicPrefix.nameOffset(buffer, offset, length) - 1;
         boolean isMatch = topic == number && length - skipped >= prefix.length;
         for (int i = 0; isMatch && i < words.length; i++)
@@ -164,6 +169,7 @@ public final class TopicName
      */
     public int valueOffset(final DirectBuffer buffer, final int offset, final int length)
     {
+        Objects.requireNonNull(buffer, "buffer");
         final int block = offset + 1 + prefix.length;
         return TopicPrefix.hasHeaders(buffer, offset, length) ?
             block + HeaderBlock.length(buffer, block, offset + length - block) : offset + prefix.length;
@@ -181,6 +187,7 @@ public final class TopicName
      */
     public Map<String, String> headers(final DirectBuffer buffer, final int offset, final int length)
     {
+        Objects.requireNonNull(buffer, "buffer");
         if (!TopicPrefix.hasHeaders(buffer, offset, length))
         {
             return Map.of();

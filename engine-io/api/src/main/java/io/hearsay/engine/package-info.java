@@ -4,7 +4,7 @@
  * buffers through shared memory from the same process or another process. {@link io.hearsay.engine.SharedTable}
  * provides the replicated tables.
  * <p>
- * Each type documents its thread safety. Timeouts are in nanoseconds, so that passing them does not allocate.
+ * Each type documents its thread safety. A timeout is a number and a unit, so that passing it does not allocate.
  */
 @NullMarked
 package io.hearsay.engine;

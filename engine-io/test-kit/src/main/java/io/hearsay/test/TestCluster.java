@@ -3,6 +3,7 @@ package io.hearsay.test;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -88,6 +89,8 @@ public interface TestCluster
      */
     static void test(final LongStream seeds, final Scenario scenario)
     {
+        Objects.requireNonNull(seeds, "seeds");
+        Objects.requireNonNull(scenario, "scenario");
         DefaultTestCluster.test(seeds, scenario);
     }
 

@@ -167,6 +167,7 @@ public final class EngineClient implements GossipClient
     @Override
     public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
     {
+        Objects.requireNonNull(buffer, "buffer");
         requireDeliveryMode(flags);
         attachment.current().requirePublish(topic, buffer, offset, length);
         if (isPaced(NO_NODE, topic, buffer, offset, length))
@@ -237,6 +238,7 @@ public final class EngineClient implements GossipClient
         final long timeout,
         final TimeUnit unit)
     {
+        Objects.requireNonNull(unit, "unit");
         final long timeoutNs = unit.toNanos(timeout);
         final long startNs = spaceWait.host().nanoTime();
         long token = Wait.FIRST;
@@ -271,6 +273,7 @@ public final class EngineClient implements GossipClient
     @Override
     public long tryClaim(final int length, final int topic, final int flags, final MessageClaim claim)
     {
+        Objects.requireNonNull(claim, "claim");
         if (length < 0)
         {
             throw new IllegalArgumentException("The claim length must not be negative: " + length + ".");
@@ -305,6 +308,7 @@ public final class EngineClient implements GossipClient
     @Override
     public boolean awaitConfirmed(final long position, final long timeout, final TimeUnit unit)
     {
+        Objects.requireNonNull(unit, "unit");
         receiptWait.await(position, unit.toNanos(timeout), settledPosition);
         return isConfirmed(position);
     }
@@ -372,6 +376,7 @@ public final class EngineClient implements GossipClient
     @Override
     public SharedTable table(final String name)
     {
+        Objects.requireNonNull(name, "name");
         TableLimits.requireValidName(name);
         return tables.open(name);
     }
@@ -386,6 +391,7 @@ public final class EngineClient implements GossipClient
     public long offerTo(
         final long nodeId, final DirectBuffer buffer, final int offset, final int length, final int topic)
     {
+        Objects.requireNonNull(buffer, "buffer");
         attachment.current().requirePublish(topic, buffer, offset, length);
         if (isPaced(nodeId, topic, buffer, offset, length))
         {
@@ -399,6 +405,7 @@ public final class EngineClient implements GossipClient
     @Override
     public boolean awaitSpace(final long timeout, final TimeUnit unit)
     {
+        Objects.requireNonNull(unit, "unit");
         final long timeoutNs = unit.toNanos(timeout);
         final long startNs = spaceWait.host().nanoTime();
         final long position = attachment.current().main.publishedPosition();
@@ -431,6 +438,8 @@ public final class EngineClient implements GossipClient
         final TimeUnit unit,
         final ResponseHandler handler)
     {
+        Objects.requireNonNull(buffer, "buffer");
+        Objects.requireNonNull(unit, "unit");
         final ClientConnection connection = attachment.current();
         if (!connection.rules.isEmpty())
         {
@@ -467,18 +476,23 @@ public final class EngineClient implements GossipClient
     @Override
     public long respond(final MessageHeader request, final DirectBuffer buffer, final int offset, final int length)
     {
+        Objects.requireNonNull(request, "request");
+        Objects.requireNonNull(buffer, "buffer");
         return requests.respond(request, buffer, offset, length);
     }
 
     @Override
     public long failRequest(final MessageHeader request, final String reason)
     {
+        Objects.requireNonNull(request, "request");
+        Objects.requireNonNull(reason, "reason");
         return requests.fail(request, reason);
     }
 
     @Override
     public long declineRequest(final MessageHeader request)
     {
+        Objects.requireNonNull(request, "request");
         return requests.decline(request, "");
     }
 
@@ -518,6 +532,7 @@ public final class EngineClient implements GossipClient
     @Override
     public boolean awaitDelivery(final long timeout, final TimeUnit unit)
     {
+        Objects.requireNonNull(unit, "unit");
         final long timeoutNs = unit.toNanos(timeout);
         final long startNs = deliveryWait.host().nanoTime();
         long token = Wait.FIRST;
@@ -571,6 +586,7 @@ public final class EngineClient implements GossipClient
     @Override
     public boolean awaitMembers(final int count, final long timeout, final TimeUnit unit)
     {
+        Objects.requireNonNull(unit, "unit");
         return memberWait.await(count, unit.toNanos(timeout), memberCount);
     }
 

@@ -1,6 +1,7 @@
 package io.hearsay.internal.node;
 
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -11,6 +12,7 @@ import io.hearsay.HearsayBuilder;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.options.Settings;
+import io.hearsay.internal.host.Arguments;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.launch.EngineInputs;
 import org.agrona.ErrorHandler;
@@ -65,6 +67,7 @@ public final class NodeBuilder implements HearsayBuilder
     @Override
     public HearsayBuilder discovery(final String... sources)
     {
+        Arguments.requireElements(sources, "sources");
         engineOptions().discovery(sources);
         return this;
     }
@@ -86,6 +89,7 @@ public final class NodeBuilder implements HearsayBuilder
     @Override
     public HearsayBuilder keyFile(final Path... files)
     {
+        Arguments.requireElements(files, "files");
         engineOptions().keyFile(files);
         return this;
     }
@@ -93,6 +97,7 @@ public final class NodeBuilder implements HearsayBuilder
     @Override
     public HearsayBuilder key(final byte[] key)
     {
+        Objects.requireNonNull(key, "key");
         engineOptions().key(key);
         return this;
     }
@@ -100,6 +105,7 @@ public final class NodeBuilder implements HearsayBuilder
     @Override
     public HearsayBuilder passphrase(final String passphrase)
     {
+        Objects.requireNonNull(passphrase, "passphrase");
         engineOptions().passphrase(passphrase.toCharArray());
         return this;
     }
@@ -107,6 +113,7 @@ public final class NodeBuilder implements HearsayBuilder
     @Override
     public HearsayBuilder passphraseFile(final Path file)
     {
+        Objects.requireNonNull(file, "file");
         engineOptions().passphraseFile(file);
         return this;
     }
@@ -128,6 +135,7 @@ public final class NodeBuilder implements HearsayBuilder
     @Override
     public HearsayBuilder option(final String key, final String text)
     {
+        Objects.requireNonNull(key, "key");
         requireUnused();
         hasEngineOptions |= !EngineOption.MAX_BLOCK_TIME.key().equals(key); // An attached node also has this option.
         inputs.set(key, text);
@@ -137,6 +145,8 @@ public final class NodeBuilder implements HearsayBuilder
     @Override
     public HearsayBuilder attach(final Path directory)
     {
+        Objects.requireNonNull(directory, "directory");
+        requireUnused();
         attachedDirectory = EngineInputs.resolve(EngineProperty.DIRECTORY, directory);
         return this;
     }
@@ -144,6 +154,8 @@ public final class NodeBuilder implements HearsayBuilder
     @Override
     public HearsayBuilder errorHandler(final Consumer<? super Throwable> handler)
     {
+        Objects.requireNonNull(handler, "handler");
+        requireUnused();
         errorHandler = handler::accept;
         return this;
     }

@@ -2,6 +2,7 @@ package io.hearsay.cache;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -11,6 +12,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.NodeClosedException;
 import io.hearsay.Topic;
 import io.hearsay.internal.cache.InvalidatedCache;
+import io.hearsay.internal.host.Arguments;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +67,10 @@ public interface NearCache<K, V> extends AutoCloseable
         final Caffeine<Object, Object> builder,
         final KeyFunction<?>... keyFunctions)
     {
+        Objects.requireNonNull(node, "node");
+        Objects.requireNonNull(name, "name");
+        Objects.requireNonNull(builder, "builder");
+        Arguments.requireElements(keyFunctions, "keyFunctions");
         return new InvalidatedCache<>(node, name, builder.build(), key -> key, List.of(keyFunctions));
     }
 

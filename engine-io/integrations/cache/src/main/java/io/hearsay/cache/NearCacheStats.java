@@ -1,6 +1,7 @@
 package io.hearsay.cache;
 
 import java.util.Map;
+import java.util.Objects;
 
 import io.hearsay.ClearCause;
 
@@ -19,4 +20,13 @@ import io.hearsay.ClearCause;
 public record NearCacheStats(
     long hits, long misses, long bypassedReads, long puts, long evictions, long size, Map<ClearCause, Long> clears)
 {
+    /**
+     * Creates a snapshot.
+     *
+     * @throws NullPointerException if the map is null.
+     */
+    public NearCacheStats
+    {
+        Objects.requireNonNull(clears, "clears");
+    }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -56,6 +57,8 @@ public final class HearsayCacheManager extends CaffeineCacheManager
      */
     public HearsayCacheManager(final Hearsay node, final String spec)
     {
+        Objects.requireNonNull(node, "node");
+        Objects.requireNonNull(spec, "spec");
         final CacheWiring.Shared shared = CacheWiring.register(Node.of(node), this, spec);
         this.node = node;
         settings = shared.settings().get();

@@ -3,6 +3,7 @@ package io.hearsay.spring;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
@@ -52,7 +53,7 @@ public final class HearsayMetrics implements MeterBinder
      */
     public HearsayMetrics(final Hearsay node)
     {
-        this.node = node;
+        this.node = Objects.requireNonNull(node, "node");
     }
 
     @Override

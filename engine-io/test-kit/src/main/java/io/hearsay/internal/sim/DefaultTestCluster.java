@@ -24,6 +24,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.hearsay.Hearsay;
+import io.hearsay.internal.host.Arguments;
 import io.hearsay.internal.shm.JvmFlags;
 import io.hearsay.internal.simnet.SimulatedClock;
 import io.hearsay.internal.simnet.SimulatedNetwork;
@@ -114,6 +115,7 @@ public final class DefaultTestCluster implements TestCluster
     /** Works like {@link #start(String, Supplier)}, with options that a builder cannot set, such as certificates. */
     public <T> T start(final String name, final Map<String, String> options, final Supplier<T> application)
     {
+        Objects.requireNonNull(application, "application");
         require(!ANY.equals(name), "The name \"" + ANY + "\" stands for every node. Use another name.");
         final SimulatedHost previous = hosts.get(name);
         if (previous != null && !previous.isDead())
@@ -138,6 +140,7 @@ public final class DefaultTestCluster implements TestCluster
     @Override
     public void seedNodes(final String... names)
     {
+        Objects.requireNonNull(names, "names");
         final String list = Stream.of(names).map(this::currentAddress).collect(Collectors.joining(","));
         seedAddresses = () -> list;
     }
@@ -157,6 +160,7 @@ public final class DefaultTestCluster implements TestCluster
     @Override
     public void pause(final String name, final Duration duration)
     {
+        Objects.requireNonNull(duration, "duration");
         host(name).suspend(requireDuration("pause", duration));
     }
 
@@ -250,7 +254,7 @@ public final class DefaultTestCluster implements TestCluster
     @Override
     public void jitter(final String from, final String to, final Duration maxDelay)
     {
-        requireDuration("jitter", maxDelay);
+        requireDuration("jitter", Objects.requireNonNull(maxDelay, "maxDelay"));
         change(from, to, condition -> condition.jitterNs(maxDelay.toNanos()));
     }
 
@@ -293,6 +297,7 @@ public final class DefaultTestCluster implements TestCluster
     @Override
     public void partition(final String... names)
     {
+        Arguments.requireElements(names, "names");
         require(names.length > 0, "A partition needs at least one node name. To end all partitions, call heal().");
         final String island = "island-" + islands.size();
         Stream.of(names).forEach(this::host);
@@ -361,6 +366,8 @@ public final class DefaultTestCluster implements TestCluster
 
     private void change(final String from, final String to, final Consumer<NetworkConditions.Condition> change)
     {
+        Objects.requireNonNull(from, "from");
+        Objects.requireNonNull(to, "to");
         require(
             ANY.equals(from) || !configure(from).equals(to),
             "The sender and the receiver must differ, but both are \"" + from + "\".");
@@ -374,6 +381,7 @@ public final class DefaultTestCluster implements TestCluster
 
     private SimulatedDisk requireDisk(final String name)
     {
+        Objects.requireNonNull(name, "name");
         require(disks.containsKey(name), "Node \"" + name + "\" has no simulated disk. " +
             "Pass the result of disk(\"" + name + "\") to HearsayBuilder.journal when you start the node.");
         return disks.get(name);
@@ -411,7 +419,7 @@ public final class DefaultTestCluster implements TestCluster
 
     private SimulatedHost host(final String name)
     {
-        final SimulatedHost host = hosts.get(name);
+        final SimulatedHost host = hosts.get(Objects.requireNonNull(name, "name"));
         if (host == null)
         {
             throw new IllegalArgumentException(

@@ -26,6 +26,7 @@ import io.hearsay.internal.core.table.SortedKeys;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.host.Arguments;
 import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.shm.ReadStamp;
 import org.agrona.DirectBuffer;
@@ -108,6 +109,8 @@ public final class ClientTable implements SharedTable
         final int valueOffset,
         final int valueLength)
     {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(value, "value");
         return write(0, 0, key, keyOffset, keyLength, value, valueOffset, valueLength);
     }
 
@@ -122,6 +125,9 @@ public final class ClientTable implements SharedTable
         final long ttl,
         final TimeUnit unit)
     {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(value, "value");
+        Objects.requireNonNull(unit, "unit");
         final long ttlNs = unit.toNanos(ttl);
         if (ttlNs <= 0)
         {
@@ -140,6 +146,8 @@ public final class ClientTable implements SharedTable
         final int valueOffset,
         final int valueLength)
     {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(value, "value");
         return write(EntryFlyweight.EPHEMERAL, 0, key, keyOffset, keyLength, value, valueOffset, valueLength);
     }
 
@@ -203,6 +211,7 @@ public final class ClientTable implements SharedTable
     @Override
     public long remove(final DirectBuffer key, final int keyOffset, final int keyLength)
     {
+        Objects.requireNonNull(key, "key");
         return keyLength > MAX_KEY_LENGTH ? GossipClient.TOO_LONG :
             offer(EntryFlyweight.put(entry, 0, EntryFlyweight.REMOVED, name, key, keyOffset, keyLength));
     }
@@ -210,6 +219,7 @@ public final class ClientTable implements SharedTable
     @Override
     public long withdraw(final DirectBuffer key, final int keyOffset, final int keyLength)
     {
+        Objects.requireNonNull(key, "key");
         final int flags = EntryFlyweight.REMOVED | EntryFlyweight.WITHDRAWN;
         disown(key, keyOffset, keyLength);
         return keyLength > MAX_KEY_LENGTH ?
@@ -356,6 +366,8 @@ public final class ClientTable implements SharedTable
         final MutableDirectBuffer value,
         final int valueOffset)
     {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(value, "value");
         final int length = find(key, keyOffset, keyLength, Need.VALUE, true);
         if (length > 0)
         {
@@ -465,12 +477,14 @@ public final class ClientTable implements SharedTable
     @Override
     public void watchPrefix(final DirectBuffer keyPrefix, final int prefixOffset, final int prefixLength)
     {
+        Objects.requireNonNull(keyPrefix, "keyPrefix");
         poller().watchPrefix(keyPrefix, prefixOffset, prefixLength);
     }
 
     @Override
     public void watchKeys(final Collection<? extends DirectBuffer> keys)
     {
+        Arguments.requireElements(keys, "keys");
         final List<byte[]> copies = new ArrayList<>();
         for (final DirectBuffer key : keys)
         {
@@ -516,6 +530,7 @@ public final class ClientTable implements SharedTable
     @Override
     public boolean awaitChange(final long timeout, final TimeUnit unit)
     {
+        Objects.requireNonNull(unit, "unit");
         return wait.await(1, unit.toNanos(timeout), changeState);
     }
 
@@ -529,6 +544,8 @@ public final class ClientTable implements SharedTable
     public int forEach(
         final DirectBuffer keyPrefix, final int prefixOffset, final int prefixLength, final ChangeHandler handler)
     {
+        Objects.requireNonNull(keyPrefix, "keyPrefix");
+        Objects.requireNonNull(handler, "handler");
         return scan(keyPrefix, prefixOffset, prefixLength, prefixLength > 0, handler);
     }
 
@@ -645,6 +662,7 @@ public final class ClientTable implements SharedTable
     @Override
     public boolean awaitInitialSync(final long timeout, final TimeUnit unit)
     {
+        Objects.requireNonNull(unit, "unit");
         return wait.await(1, unit.toNanos(timeout), syncState);
     }
 
@@ -686,6 +704,8 @@ public final class ClientTable implements SharedTable
     @Override
     public long put(final String key, final String value)
     {
+        Objects.requireNonNull(key, "key");
+        Objects.requireNonNull(value, "value");
         final DirectBuffer keyBytes = bytes(key);
         final DirectBuffer valueBytes = bytes(value);
         return put(keyBytes, 0, keyBytes.capacity(), valueBytes, 0, valueBytes.capacity());
@@ -694,6 +714,7 @@ public final class ClientTable implements SharedTable
     @Override
     public long remove(final String key)
     {
+        Objects.requireNonNull(key, "key");
         final DirectBuffer keyBytes = bytes(key);
         return remove(keyBytes, 0, keyBytes.capacity());
     }
@@ -701,6 +722,7 @@ public final class ClientTable implements SharedTable
     @Override
     public @Nullable String get(final String key)
     {
+        Objects.requireNonNull(key, "key");
         final DirectBuffer keyBytes = bytes(key);
         final ExpandableArrayBuffer value = new ExpandableArrayBuffer();
         final int length = get(keyBytes, 0, keyBytes.capacity(), value, 0);

@@ -7,6 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Objects;
 
 import io.hearsay.FileInfo;
 import io.hearsay.FileStore;
@@ -88,6 +89,7 @@ final class Manifest implements FileInfo
 
     static String requireValidName(final String name)
     {
+        Objects.requireNonNull(name, "name");
         final int length = name.getBytes(StandardCharsets.UTF_8).length;
         if (length == 0 || length > MAX_NAME_LENGTH)
         {

@@ -316,6 +316,7 @@ final class NodeFileStore implements FileStore
     private Optional<Replica> retain(final String name, final Duration timeout)
     {
         Manifest.requireValidName(name);
+        Objects.requireNonNull(timeout, "timeout");
         final long timeoutNs = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
         final long startNs = host.nanoTime();
         while (true)

@@ -120,6 +120,9 @@ public final class NodeEndpoint<Q, R> implements Endpoint<Q, R>
         final Duration timeout,
         final Function<Requester.Request<R>, T> sender)
     {
+        Objects.requireNonNull(request, "request");
+        Objects.requireNonNull(headers, "headers");
+        Objects.requireNonNull(timeout, "timeout");
         final Function<Map<String, String>, T> action =
             all -> sender.apply(requester.prepare(name, encode(request, all), responses, timeout));
         final Interceptor interceptor = interceptors.get();

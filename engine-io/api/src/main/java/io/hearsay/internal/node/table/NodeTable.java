@@ -103,18 +103,21 @@ public final class NodeTable<V> implements Table<V>
     @Override
     public V get(final String key)
     {
+        Objects.requireNonNull(key, "key");
         return reads.get(key);
     }
 
     @Override
     public TableEntry<V> entry(final String key)
     {
+        Objects.requireNonNull(key, "key");
         return reads.entry(key);
     }
 
     @Override
     public Map<String, V> entries(final String keyPrefix)
     {
+        Objects.requireNonNull(keyPrefix, "keyPrefix");
         return Collections.unmodifiableMap(view.copy(keyBytes(keyPrefix)));
     }
 
@@ -127,6 +130,7 @@ public final class NodeTable<V> implements Table<V>
     @Override
     public CompletableFuture<Receipt> put(final String key, final V value, final Duration ttl)
     {
+        Objects.requireNonNull(ttl, "ttl");
         final Write write = expiringPut(ttl);
         return write(key, encoding.encode(value), write);
     }
@@ -150,6 +154,7 @@ public final class NodeTable<V> implements Table<V>
     @Override
     public boolean tryPut(final String key, final V value, final Duration ttl)
     {
+        Objects.requireNonNull(ttl, "ttl");
         return tryWrite(key, value, expiringPut(ttl));
     }
 
@@ -201,6 +206,7 @@ public final class NodeTable<V> implements Table<V>
     @Override
     public CompletableFuture<Receipt> putAll(final Map<String, ? extends V> entries)
     {
+        Objects.requireNonNull(entries, "entries");
         final List<Encoded> encoded = encodeAll(entries);
         final Operations.Bulk bulk = bulk(encoded, NodeTable::offerPut);
         return operations.reporting(() -> writeAll(encoded, () -> operations.all(
@@ -303,6 +309,7 @@ public final class NodeTable<V> implements Table<V>
     @Override
     public Subscription watch(final String keyPrefix, final Consumer<? super Change<V>> listener)
     {
+        Objects.requireNonNull(keyPrefix, "keyPrefix");
         return add(prefix(keyPrefix), listener, null);
     }
 
@@ -310,12 +317,14 @@ public final class NodeTable<V> implements Table<V>
     public Subscription watch(
         final String keyPrefix, final Consumer<? super Change<V>> listener, final Executor executor)
     {
+        Objects.requireNonNull(keyPrefix, "keyPrefix");
         return add(prefix(keyPrefix), listener, Objects.requireNonNull(executor, "executor"));
     }
 
     @Override
     public Subscription watchKeys(final Collection<String> keys, final Consumer<? super Change<V>> listener)
     {
+        Objects.requireNonNull(keys, "keys");
         return add(chosenKeys(keys), listener, null);
     }
 
@@ -323,6 +332,7 @@ public final class NodeTable<V> implements Table<V>
     public Subscription watchKeys(
         final Collection<String> keys, final Consumer<? super Change<V>> listener, final Executor executor)
     {
+        Objects.requireNonNull(keys, "keys");
         return add(chosenKeys(keys), listener, Objects.requireNonNull(executor, "executor"));
     }
 

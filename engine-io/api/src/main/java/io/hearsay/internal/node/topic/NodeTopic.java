@@ -69,6 +69,7 @@ public final class NodeTopic<T> implements Topic<T>
     @Override
     public CompletableFuture<Receipt> publish(final T value, final Map<String, String> headers)
     {
+        Objects.requireNonNull(headers, "headers");
         return intercept(value, headers, (prefix, bytes) -> operations.publish(name, prefix, bytes));
     }
 
@@ -87,6 +88,8 @@ public final class NodeTopic<T> implements Topic<T>
     @Override
     public void send(final Member member, final T value, final Map<String, String> headers)
     {
+        Objects.requireNonNull(member, "member");
+        Objects.requireNonNull(headers, "headers");
         intercept(value, headers, (prefix, bytes) ->
         {
             gaps.onSending(member);

@@ -231,11 +231,11 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
     @Override
     public V getIfPresent(final K key)
     {
+        Objects.requireNonNull(key, "key");
         if (isUsable())
         {
             return entries.getIfPresent(key);
         }
-        Objects.requireNonNull(key, "key");
         bypassedCount.increment();
         return null;
     }
@@ -243,6 +243,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
     @Override
     public V get(final K key, final Function<? super K, ? extends V> loader)
     {
+        Objects.requireNonNull(loader, "loader");
         final V value = getIfPresent(key);
         return value != null ? value : load(key, loader, this::stamp);
     }
@@ -435,6 +436,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
     @Override
     public boolean awaitInvalidations(final Duration timeout)
     {
+        Objects.requireNonNull(timeout, "timeout");
         return node.await(timeout);
     }
 
