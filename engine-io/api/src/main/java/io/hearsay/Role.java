@@ -31,11 +31,7 @@ public interface Role extends AutoCloseable
      */
     record State(boolean isHeld, Optional<Member> holder, long term)
     {
-        /**
-         * Creates a state.
-         *
-         * @throws NullPointerException if the holder is null instead of empty.
-         */
+        /** Creates a state, whose holder must not be null. */
         public State
         {
             Objects.requireNonNull(holder, "holder");

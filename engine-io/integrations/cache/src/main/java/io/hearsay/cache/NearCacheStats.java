@@ -20,11 +20,7 @@ import io.hearsay.ClearCause;
 public record NearCacheStats(
     long hits, long misses, long bypassedReads, long puts, long evictions, long size, Map<ClearCause, Long> clears)
 {
-    /**
-     * Creates a snapshot.
-     *
-     * @throws NullPointerException if the map is null.
-     */
+    /** Creates a snapshot, whose map must not be null. */
     public NearCacheStats
     {
         Objects.requireNonNull(clears, "clears");
