@@ -48,7 +48,7 @@ class RestartCheck
     @BeforeEach
     void prepare() throws IOException
     {
-        cluster = new RestartCluster(directory, ofMillis(10));
+        cluster = new RestartCluster(directory, ofMillis(10), Deployment.TRANSPORT);
     }
 
     @AfterEach

@@ -39,14 +39,16 @@ final class RestartCluster implements AutoCloseable
     private final List<String> addresses = new ArrayList<>();
     private final Path directory;
     private final Duration publishInterval;
+    private final String transport;
     private boolean hasJournals;
     private boolean hasFailingListeners;
     private int startCount;
 
-    RestartCluster(final Path directory, final Duration publishInterval) throws IOException
+    RestartCluster(final Path directory, final Duration publishInterval, final String transport) throws IOException
     {
         this.directory = directory;
         this.publishInterval = publishInterval;
+        this.transport = transport;
         KeyFile.generate(directory.resolve("cluster.key"));
         for (int slot = 0; slot < SIZE; slot++)
         {
@@ -167,7 +169,7 @@ final class RestartCluster implements AutoCloseable
     {
         final List<String> options = new ArrayList<>(List.of(
             "-Dhearsay.injectedLossPercent=1", "-Dhearsay.bind=" + addresses.get(slot),
-            "-Dhearsay.transport=" + Deployment.TRANSPORT, "-Dhearsay.discovery=" + String.join(",", addresses),
+            "-Dhearsay.transport=" + transport, "-Dhearsay.discovery=" + String.join(",", addresses),
             "-Dhearsay.keyFile=" + directory.resolve("cluster.key"), "-Dhearsay.directory=" + engineOf(slot)));
         if (hasJournals)
         {

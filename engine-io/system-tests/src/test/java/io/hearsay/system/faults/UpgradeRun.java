@@ -26,6 +26,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Upgrades three nodes with journals and an attached client from an earlier commit to the working tree, and rolls them
  * back. The processes are replaced one at a time and under load, in the order that COMPATIBILITY.md prescribes.
+ * One cluster does so over UDP, and then another over TCP.
  */
 public final class UpgradeRun
 {
@@ -57,9 +58,15 @@ public final class UpgradeRun
         final Path checkout = directory.resolve("baseline");
         final Release baseline = new Release(Build.packageCommit(args[0], checkout), checkout.resolve(Build.JAR));
         final Release current = new Release(Build.ofWorkingTree().label(), Build.JAR.toRealPath());
-        try (RestartCluster cluster = new RestartCluster(directory, PUBLISH_INTERVAL))
+        final Path workload = copyWorkload(directory.resolve("workload"));
+        for (final String transport : List.of("udp", "tcp"))
         {
-            new UpgradeRun(cluster, copyWorkload(directory.resolve("workload"))).run(baseline, current);
+            System.out.println("Upgrading a cluster with the transport " + transport + ".");
+            final Path logs = Files.createDirectory(directory.resolve(transport));
+            try (RestartCluster cluster = new RestartCluster(logs, PUBLISH_INTERVAL, transport))
+            {
+                new UpgradeRun(cluster, workload).run(baseline, current);
+            }
         }
     }
 
