@@ -45,7 +45,7 @@ public final class ApiCheck
             if (exitCode != 0)
             {
                 throw new IllegalStateException("The comparison with the API of " + commit + " failed. Restore " +
-                    "the members that are marked with '!', and deprecate them instead.");
+                    "the members that are marked with '!'.");
             }
         }
         finally
