@@ -61,6 +61,7 @@ final class Deployment implements AutoCloseable
     private final PrintStream logFile;
     private final SwitchedNetwork network;
     private final AttachedProcesses clients;
+    private boolean hasFilesAndRoles;
 
     Deployment(final Path directory, final boolean hasCertificates, final PrintStream out) throws IOException
     {
@@ -93,6 +94,12 @@ final class Deployment implements AutoCloseable
             return Optional.of("The fault tests need root on Linux with veth and tbf support, and the packages " +
                 "iproute2, nftables and util-linux. Cause: " + ex.getMessage());
         }
+    }
+
+    /** Makes each later process a candidate for a role, and gives it a file store in a directory of its host. */
+    void enableFilesAndRoles()
+    {
+        hasFilesAndRoles = true;
     }
 
     void startAll() throws IOException
@@ -130,6 +137,10 @@ final class Deployment implements AutoCloseable
         properties.add("-Dhearsay.transport=" + TRANSPORT);
         properties.addAll(List.of(options));
         properties.add("-Dhearsay.directory=" + ENGINE_DIRECTORY);
+        if (hasFilesAndRoles)
+        {
+            properties.add("-D" + Workload.FILES_PROPERTY + '=' + directory.resolve("files-" + host));
+        }
         if (hasCertificates)
         {
             properties.add("-Dhearsay.certificates=" + renewCertificate(host));

@@ -66,7 +66,27 @@ final class EventLog
         /** The number of Hearsay's threads that outlived the node. */
         THREADS,
         /** The node IDs of the members, the replica, the watched entries and the health problems. */
-        SNAPSHOT
+        SNAPSHOT,
+
+        /** The term in which the process holds the role, and a time before it queried the role. */
+        ROLE_HELD,
+        /** The process lists a majority of the hosts for the first time. */
+        MAJORITY_LISTED,
+        /** A checkpoint, the term of the holder, and whether this process is the holder. */
+        ROLE_STATE,
+
+        /** The name of a put and the name of its file. */
+        FILE_PUT,
+        /** The name of a put. */
+        FILE_CONFIRMED,
+        /** The name of a put and the serialized exception. */
+        FILE_FAILED,
+        /** The name and version of a file that a listener received, the put of its contents, and its directory. */
+        FILE_SEEN,
+        /** A checkpoint, whose files follow. */
+        FILE_CHECKPOINT,
+        /** The name and version of a file, the put of its contents, and the checkpoint. */
+        FILE_STATE
     }
 
     /** One line of the file. */
@@ -147,12 +167,12 @@ final class EventLog
         add(Type.ERROR, serialize(error));
     }
 
-    void addFailure(final String operation, final Throwable error)
+    void addFailure(final Type type, final String operation, final Throwable error)
     {
-        add(Type.FAILED, operation, serialize(error));
+        add(type, operation, serialize(error));
     }
 
-    private static String serialize(final Throwable error)
+    static String serialize(final Throwable error)
     {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ObjectOutputStream objects = new ObjectOutputStream(bytes))

@@ -13,15 +13,18 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 import io.hearsay.system.check.History;
+import io.hearsay.system.check.Interval;
 import io.hearsay.system.check.Verdict;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Runs rounds of faults against a {@link Deployment} under load. After each round, the cluster must recover, operate
- * without failures and converge. At the end, the simulator's checkers validate the history.
+ * without failures and converge. At the end, the simulator's checkers validate the history, and
+ * {@link RoleHistory} and {@link FileHistory} validate the role and the files.
  */
 final class FaultRun
 {
@@ -48,6 +51,8 @@ final class FaultRun
     private final Deployment deployment;
     private final Random random;
     private final List<NodeProcess.Usage> usage = new ArrayList<>();
+    private final List<Interval> faultyPeriods = new ArrayList<>();
+    private int checkpointCount;
 
     FaultRun(final Deployment deployment, final long seed)
     {
@@ -89,6 +94,7 @@ final class FaultRun
             new Faults(deployment, random, duration.isZero() ? SHORT_MAX_FAULT_SECONDS : MAX_FAULT_SECONDS);
         try (LoadMonitor monitor = new LoadMonitor())
         {
+            deployment.enableFilesAndRoles();
             deployment.startAll();
             awaitConvergence();
             history.performance.add(measurePerformance());
@@ -112,13 +118,19 @@ final class FaultRun
         }
         deployment.nodes().forEach(NodeProcess::destroy);
 
+        final RoleHistory roles = new RoleHistory(faults.evenSplits());
+        final FileHistory files = new FileHistory(faultyPeriods);
         final Map<String, Integer> summary =
-            new Replay(history, deployment.processes()).addClients(deployment.clients().all()).summary();
+            new Replay(history, deployment.processes(), roles, files).addClients(deployment.clients().all()).summary();
+        final List<String> violations = new ArrayList<>(roles.check(summary));
+        violations.addAll(files.check(summary));
         summary.forEach((description, count) -> deployment.log(count + " " + description));
         final Verdict verdict = new Verdict(history.check(finishedNs));
         history.excuseCounts().entrySet().stream().filter(row -> row.getValue() > 0)
             .forEach(row -> deployment.log(row.getValue() + " " + row.getKey()));
-        assertTrue(verdict.violations().isEmpty(), () -> "The run violates " + verdict);
+        assertTrue(
+            verdict.violations().isEmpty() && violations.isEmpty(),
+            () -> "The run violates " + verdict + String.join("\n", violations));
         checkUsage();
         deployment.log(usage.size() + " rounds with " + history.faults.count() + " faults and " +
             history.operations.size() + " operations have violated no guarantee");
@@ -128,6 +140,7 @@ final class FaultRun
     private void runRound(final Faults faults) throws IOException
     {
         callAll("load true");
+        final long startNs = RealTime.nowNs();
         for (final Faults.Step step : faults.shuffled())
         {
             RealTime.pass(ofMillis(random.nextInt(3_000)));
@@ -144,11 +157,20 @@ final class FaultRun
         RealTime.pass(SETTLING_TIME);
         awaitConvergence();
         deployment.log("the cluster has recovered");
+        faultyPeriods.add(new Interval(startNs, RealTime.nowNs()));
+        callAll("checkpoint " + checkpointCount++);
+
+        // Without a fault, each node must have a file as soon as its put is confirmed.
+        final NodeProcess publisher = deployment.node(random.nextInt(Deployment.SIZE));
+        assertEquals("true", publisher.call("put-and-wait receipt 600000"), "The put after the recovery failed");
+        callAll("checkpoint " + checkpointCount++);
+
         callAll("load true");
         RealTime.pass(FAULT_FREE_PERIOD);
         callAll("load false");
         RealTime.pass(FAULT_FREE_PERIOD); // Entries with a time to live expire.
         awaitConvergence();
+        callAll("checkpoint " + checkpointCount++);
         usage.add(deployment.node(Deployment.LONG_LIVED).usage());
         deployment.log("round " + usage.size() + " has converged. " + usage.get(usage.size() - 1));
     }
@@ -157,13 +179,18 @@ final class FaultRun
     {
         final String expected = "RUNNING \\[], " + Deployment.SIZE + " members, 0 unfinished operations, " +
             "0 missing messages, table (-?\\d+), watched \\1";
-        final BooleanSupplier hasConverged = () ->
-        {
-            final List<String> states = callAll("state");
-            return states.get(0).matches(expected) && Set.copyOf(states).size() == 1;
-        };
+        final BooleanSupplier hasConverged =
+            () -> agreeOn("state", expected) && agreeOn("files", "0 .*") && agreeOn("term", "[1-9]\\d*");
         assertTrue(
-            RealTime.await(hasConverged, BULK_TIMEOUT), () -> "The cluster did not converge: " + callAll("state"));
+            RealTime.await(hasConverged, BULK_TIMEOUT),
+            () -> "The cluster did not converge: " + callAll("state") + callAll("files") + ", terms " +
+            callAll("term"));
+    }
+
+    private boolean agreeOn(final String query, final String pattern)
+    {
+        final List<String> responses = callAll(query);
+        return responses.getFirst().matches(pattern) && Set.copyOf(responses).size() == 1;
     }
 
     private History.Performance measurePerformance() throws IOException

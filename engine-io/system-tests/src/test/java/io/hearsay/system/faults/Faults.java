@@ -35,6 +35,12 @@ final class Faults
      */
     private static final int HEAVY_TCP_LOSS_PERCENT = 10;
 
+    /** A file of 31 chunks, whose transfer lasts long enough to be interrupted. */
+    private static final String LARGE_FILE = "large";
+    private static final int LARGE_FILE_LENGTH = 8_000_000;
+    private static final int MAX_TRANSFER_ATTEMPTS = 5;
+
+    private final List<Interval> evenSplits = new ArrayList<>();
     private final Deployment deployment;
     private final Random random;
     private final int maxSeconds;
@@ -72,10 +78,18 @@ final class Faults
             () -> during(random.nextBoolean() ? loss() : null, this::rollingRestart),
             () -> pauseClients(nextDuration()),
             () -> pauseClients(BEYOND_CLIENT_TIMEOUT),
+            () -> killDuringTransfer(true),
+            () -> killDuringTransfer(false),
             this::killClient,
             this::fullDisk));
         Collections.shuffle(steps, random);
         return steps;
+    }
+
+    /** Returns the partitions in which the end of a process may have left two halves of equal size. */
+    List<Interval> evenSplits()
+    {
+        return evenSplits;
     }
 
     private static void during(final Active fault, final Step step) throws IOException
@@ -117,8 +131,14 @@ final class Faults
         final long startNs = RealTime.nowNs();
         final Set<NodeHistory> members = new HashSet<>();
         island.forEach(host -> members.add(deployment.node(host).history()));
+        final List<NodeProcess> others = deployment.nodes().stream()
+            .filter(node -> !members.contains(node.history())).toList();
         return () ->
         {
+            if (island.size() == Deployment.SIZE / 2 && !others.stream().allMatch(NodeProcess::isAlive))
+            {
+                evenSplits.add(new Interval(startNs, RealTime.nowNs()));
+            }
             island.forEach(host -> members.add(deployment.node(host).history()));
             record(Fault.Kind.PARTITION, members, startNs, 0);
             drop.close();
@@ -178,7 +198,35 @@ final class Faults
     {
         final int host = random.nextInt(Deployment.LONG_LIVED);
         RealTime.pass(ofMillis(random.nextInt(2_000)));
-        deployment.log(deployment.node(host) + " is killed");
+        killAndRestart(host, "");
+    }
+
+    /** Kills the publisher or a receiver of a file, of which that receiver has only a part. */
+    private void killDuringTransfer(final boolean isPublisher) throws IOException
+    {
+        final int host = random.nextInt(Deployment.LONG_LIVED);
+        final NodeProcess other = deployment.node((host + 1 + random.nextInt(Deployment.SIZE - 1)) % Deployment.SIZE);
+        final NodeProcess publisher = isPublisher ? deployment.node(host) : other;
+        final NodeProcess receiver = isPublisher ? other : deployment.node(host);
+        long length = 0;
+        for (int attempt = 0; length == 0; attempt++)
+        {
+            assertTrue(attempt < MAX_TRANSFER_ATTEMPTS, receiver + " never had a part of a file from " + publisher);
+            publisher.call("put " + LARGE_FILE + ' ' + LARGE_FILE_LENGTH);
+            length = receiver.number("await-part " + LARGE_FILE);
+        }
+        killAndRestart(host, " while " + receiver + " has " + length + " bytes of a file from " + publisher);
+        // The other checkers do not know this transfer, so it must not compete with their traffic on a slow link.
+        assertTrue(
+            RealTime.await(
+                () -> deployment.nodes().stream().allMatch(node -> node.call("files").startsWith("0 ")),
+                FaultRun.TIMEOUT),
+            "The transfer from " + publisher + " did not resume");
+    }
+
+    private void killAndRestart(final int host, final String circumstances) throws IOException
+    {
+        deployment.log(deployment.node(host) + " is killed" + circumstances);
         deployment.node(host).kill();
         RealTime.pass(random.nextBoolean() ? Duration.ZERO : nextDuration());
         deployment.start(host).call("load true");

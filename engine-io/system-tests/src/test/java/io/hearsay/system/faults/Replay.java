@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,17 +25,31 @@ import io.hearsay.system.check.Subscriber;
 /** Adds the events that the processes have recorded to a history. */
 final class Replay
 {
+    private static final Set<EventLog.Type> FILE_EVENTS =
+        EnumSet.range(EventLog.Type.FILE_PUT, EventLog.Type.FILE_STATE);
+
     private final History history;
     private final Map<String, Operation> operations = new HashMap<>();
     private final Map<String, Integer> summary = new TreeMap<>();
+    private final RoleHistory roles;
+    private final FileHistory files;
 
     private record Begin(NodeHistory node, EventLog.Event event)
     {
     }
 
+    /** Replays processes that have no role and no file store. */
     Replay(final History history, final List<NodeProcess> processes) throws IOException
     {
+        this(history, processes, new RoleHistory(List.of()), new FileHistory(List.of()));
+    }
+
+    Replay(final History history, final List<NodeProcess> processes, final RoleHistory roles, final FileHistory files)
+        throws IOException
+    {
         this.history = history;
+        this.roles = roles;
+        this.files = files;
         final List<Begin> begins = new ArrayList<>();
         for (final NodeProcess process : processes)
         {
@@ -46,6 +62,10 @@ final class Replay
                 else if (event.type() == EventLog.Type.NODE_ID)
                 {
                     process.history().addNodeId(event.number(0));
+                }
+                else if (FILE_EVENTS.contains(event.type()))
+                {
+                    files.add(process.toString(), event);
                 }
             });
         }
@@ -135,7 +155,10 @@ final class Replay
                 new Subscriber.MemberChange(timeNs, Member.Event.valueOf(event.text(0)), event.number(1)));
             case ERROR ->
             {
-                node.errors.add(new NodeHistory.ErrorReport(timeNs, event.error(0)));
+                if (!files.tryAddError(node.toString(), timeNs, event.error(0)))
+                {
+                    node.errors.add(new NodeHistory.ErrorReport(timeNs, event.error(0)));
+                }
                 count("reported: " + String.valueOf(event.error(0).getMessage()).replaceAll("\\w*\\d[\\w.:]*", "#"));
             }
             case ADDRESSED -> history.nodeOf(event.number(1)).ifPresent(operations.get(event.text(0))::onAddressed);
@@ -149,7 +172,9 @@ final class Replay
             case SNAPSHOT -> node.onFinished(new NodeHistory.Snapshot(
                 words(event.text(0)).map(Long::valueOf).collect(Collectors.toSet()), entries(event.text(1)),
                 entries(event.text(2)), event.text(3).isEmpty() ? List.of() : List.of(event.text(3))));
-            default -> count("operations");
+            case ROLE_HELD, MAJORITY_LISTED, ROLE_STATE -> roles.add(node.toString(), event);
+            case BEGIN -> count("operations");
+            default -> count("events of file stores");
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -45,6 +46,9 @@ import static java.time.Duration.ofSeconds;
  */
 final class Workload
 {
+    /** The system property that adds a role and a file store to the workload. Its value is the store's directory. */
+    static final String FILES_PROPERTY = "workload.files";
+
     private static final Duration OPERATION_INTERVAL = ofMillis(10);
     private static final int KEYS_PER_PERIOD = 50;
 
@@ -58,6 +62,9 @@ final class Workload
     private final Hearsay hearsay;
     private final IsolationProbe probe;
     private final ClientObserver clients;
+    /** Null without {@link #FILES_PROPERTY}, as is the role. */
+    private final FileWorkload files;
+    private final RoleWorkload role;
     private final Topic<String> topic;
     private final Table<String> table;
     private final Map<String, String> watched = new ConcurrentHashMap<>();
@@ -80,6 +87,9 @@ final class Workload
         clients = new ClientObserver(hearsay, (kind, text) -> log.add(EventLog.Type.CLIENT_TRACE, kind, text));
         topic = hearsay.topic(Subscriber.EVENTS);
         table = hearsay.table("values");
+        final String store = System.getProperty(FILES_PROPERTY);
+        files = store == null ? null : new FileWorkload(name, hearsay, log, Path.of(store));
+        role = store == null ? null : new RoleWorkload(hearsay, log);
 
         hearsay.onMember((event, member) -> log.add(EventLog.Type.MEMBER, event, member.nodeId()));
         final SubscriptionOptions options = SubscriptionOptions.defaults()
@@ -117,7 +127,18 @@ final class Workload
         final Thread commands = new Thread(workload::readCommands, "commands");
         commands.setDaemon(true);
         commands.start();
+        workload.startFilesAndRole();
         workload.run();
+    }
+
+    private void startFilesAndRole()
+    {
+        if (files != null)
+        {
+            final BooleanSupplier isActive = () -> isLoaded && !isClosing;
+            Thread.ofPlatform().daemon().name("files").start(() -> files.run(new Random(name.hashCode()), isActive));
+            Thread.ofPlatform().daemon().name("role").start(() -> role.run(new Random(name.hashCode()), isActive));
+        }
     }
 
     private void readCommands()
@@ -139,6 +160,12 @@ final class Workload
                     unfinished.incrementAndGet();
                     tasks.add(() -> publish(Integer.parseInt(words[2])));
                 }
+            }
+            case "put" -> files.put(words[1], Integer.parseInt(words[2]));
+            case "checkpoint" ->
+            {
+                role.recordState(words[1]);
+                files.recordState(words[1]);
             }
             case "constant" -> clients.putConstant().join();
             case "ownership" -> clients.recordOwnership(List.of(words).subList(1, words.length));
@@ -169,6 +196,10 @@ final class Workload
             case "state" -> hearsay.state() + " " + hearsay.health().problems() + ", " + hearsay.members().size() +
                 " members, " + unfinished + " unfinished operations, " + missingCount() + " missing messages, table " +
                 replica().hashCode() + ", watched " + watched.hashCode();
+            case "files" -> files.state();
+            case "term" -> role.holderTerm();
+            case "put-and-wait" -> files.put(words[1], Integer.parseInt(words[2])).join();
+            case "await-part" -> files.awaitPart(words[1]);
             case "heap" ->
             {
                 System.gc();
@@ -292,7 +323,7 @@ final class Workload
             }
             else
             {
-                log.addFailure(operation, error);
+                log.addFailure(EventLog.Type.FAILED, operation, error);
             }
             unfinished.decrementAndGet();
         });
