@@ -9,6 +9,7 @@ import io.hearsay.internal.core.env.CycleClock;
  */
 public final class StallDetector
 {
+    /** Outlasts a pause of a reader, and bounds the time for which one reader can block the log. */
     static final long TIMEOUT_NS = 5_000 * CycleClock.MS_NS;
 
     private static final long NOT_BLOCKING = Long.MIN_VALUE;

@@ -42,10 +42,13 @@ public final class Relay
 {
     private static final int BATCHES_OFFSET = PacketFlyweight.BODY_OFFSET + RouteFlyweight.LENGTH;
     private static final long MIN_ACK_WINDOW_NS = 5 * CycleClock.MS_NS;
+    /** A candidate with at most this delay is good enough, which ends the search for a relay. */
     private static final long TOLERATED_DELAY_NS = 20 * CycleClock.MS_NS;
+    /** Ranks a relay that may lose the packet after those that would only delay it. */
     private static final long LOSS_PENALTY_NS = 1_000 * CycleClock.MS_NS;
     private static final long AVOID_INTERVAL_NS = 10 * CycleClock.MS_NS;
     private static final long MAX_AVOID_NS = 10_000 * CycleClock.MS_NS;
+    /** A slow member looks healthy once it stops relaying, so it is avoided for longer than it was omitted. */
     private static final int AVOID_FACTOR = 16;
 
     /**

@@ -16,9 +16,12 @@ import io.hearsay.internal.core.peer.PeerProgress;
  */
 final class BacklogLimit
 {
+    /** Every receipt waits for the slow member's backlog, so that backlog may take only this long to fetch. */
     private static final long BACKLOG_NS = 150 * CycleClock.MS_NS;
+    /** A longer backlog delays receipts too much, so publishing slows down further until it has drained. */
     private static final long URGENT_NS = 1_000 * CycleClock.MS_NS;
     private static final long BURST_NS = 10 * CycleClock.MS_NS;
+    /** The window of a member that has recently trailed may be outdated, so no more than this counts. */
     private static final long MAX_TRAILING_WINDOW = 64 * 1024;
     private static final long SLOW_TIMEOUT_NS = 20 * CycleClock.MS_NS;
 

@@ -30,6 +30,7 @@ import io.hearsay.internal.core.spi.Warning;
  */
 public final class SlowMemberMonitor
 {
+    /** A burst also makes publishing wait, so only a wait of this length is reported as a limit. */
     private static final long REPORT_AFTER_NS = 3_000 * CycleClock.MS_NS;
     private static final long MAX_LEAD_NS = 500 * CycleClock.MS_NS;
     private static final long MAX_LEAD_LENGTH = 128 * 1024;
