@@ -33,6 +33,9 @@ public interface FileStore extends AutoCloseable
     /** The maximum number of files in a store. */
     int MAX_FILES = 1_000;
 
+    /** The number of removed names that a store remembers, regardless of their age. It evicts the oldest first. */
+    int MAX_REMOVALS = 10_000;
+
     /**
      * Returns the name that identifies this store on all nodes.
      *
@@ -81,7 +84,8 @@ public interface FileStore extends AutoCloseable
     CompletableFuture<Receipt> put(String name, InputStream source);
 
     /**
-     * Removes a file on all nodes, including nodes that return within 30 days with an outdated directory.
+     * Removes a file on all nodes, including nodes that return with an outdated directory while the removal is among
+     * the latest {@link #MAX_REMOVALS}.
      *
      * @param name the name of the file, which need not exist.
      * @return a future that completes when no live member offers the file, and that fails like the future of a put.

@@ -40,6 +40,7 @@ abstract class FileFixture extends SimulatedFixture
     private final List<Peer> running = new ArrayList<>();
     private final List<byte[]> published = new ArrayList<>();
     private final List<String> wrongFiles = new ArrayList<>();
+    private long skippedUs;
 
     /** One process, and the directory that outlives it. */
     record Peer(SimulatedHost host, Hearsay node, FileStore store, SimulatedDisk disk)
@@ -98,6 +99,7 @@ abstract class FileFixture extends SimulatedFixture
         final SimulatedHost host = simulation.newHost(name, simulation.newAddress(), seed, options);
         final SimulatedDisk disk = disks.computeIfAbsent(name, simulation::newDisk);
         host.mount(disk);
+        host.clock().skewUs(skippedUs);
         final Hearsay node = host.call(() -> Hearsay.builder().errorHandler(errors::add).build());
         final FileStore store = node.files("models", disk.directory());
         store.watch(this::checkPublished);
@@ -124,6 +126,12 @@ abstract class FileFixture extends SimulatedFixture
             nodes.remove(peer.node);
             running.remove(peer);
         }
+    }
+
+    /** Sets the clocks of the nodes that start from now on ahead of the simulation's clock. */
+    final void skipTime(final Duration duration)
+    {
+        skippedUs += duration.toNanos() / 1_000;
     }
 
     /** Limits a node's link to 20 Mbit/s, which is about ten chunks per second. */

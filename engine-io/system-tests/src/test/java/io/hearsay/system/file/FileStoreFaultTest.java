@@ -6,20 +6,26 @@ import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
+import io.hearsay.FileStore;
 import io.hearsay.NotConfirmedException;
 import io.hearsay.NotSyncedException;
 import io.hearsay.OpenFile;
 import io.hearsay.Receipt;
 import org.agrona.IoUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -414,14 +420,84 @@ class FileStoreFaultTest extends FileFixture
     }
 
     @Test
-    void shouldDeleteRemovalAfterThirtyDays()
+    void shouldKeepFileRemovedWhenNodeReturnsAfterYear()
     {
         final Peer a = start("a");
+        final Peer b = start("b");
+        get(put(a, NAME, contents(1)));
+        kill(b);
         get(a.store().remove(NAME));
-        assertEquals(1, a.files(".manifest").size());
+        kill(a);
+        skipTime(Duration.ofDays(365));
 
-        a.host().clock().skewUs(Duration.ofDays(31).toNanos() / 1_000);
-        await(() -> a.files(".manifest").isEmpty(), "the expiry");
+        // The node that passes the removal on has not existed at the time of the removal.
+        final Peer restarted = start("a");
+        final Peer c = start("c");
+        simulation.run(Duration.ofSeconds(11));
+        kill(restarted);
+        final Peer outdated = start("b");
+        simulation.run(Duration.ofSeconds(1));
+
+        assertEquals(List.of(), c.store().list());
+        assertEquals(List.of(), outdated.store().list());
+        assertEquals(List.of(), outdated.files(".data"));
+    }
+
+    @Test
+    void shouldPublishOnlyCopyWhenNodeReturnsAfterYear()
+    {
+        final Peer a = start("a");
+        final byte[] contents = contents(1);
+        get(put(a, NAME, contents));
+        kill(a);
+        skipTime(Duration.ofDays(365));
+        final Peer empty = start("b");
+        get(empty.store().remove("other"));
+
+        awaitFile(NAME, contents, start("a"), empty);
+    }
+
+    /** Uses plain directories, because a sync of a simulated disk visits all its files. */
+    @Tag("ci")
+    @Test
+    void shouldEvictOnlyOldestRemovalsBeyondLimit() throws Exception
+    {
+        final Path full = Files.createDirectory(simulation.directory().resolve("full"));
+        final Path oldest = writeRemoval(full, "name-0", 0);
+        final Path second = writeRemoval(full, "name-1", 1);
+        for (int i = 2; i < FileStore.MAX_REMOVALS; i++)
+        {
+            writeRemoval(full, "name-" + i, i);
+        }
+        final Peer a = start("a");
+        final FileStore store = a.node().files("many", full);
+        get(store.put(NAME, new ByteArrayInputStream(new byte[1])));
+        simulation.run(Duration.ofSeconds(6));
+        assertTrue(Files.exists(oldest));
+
+        get(store.remove("newest"));
+        simulation.run(Duration.ofSeconds(6));
+        assertFalse(Files.exists(oldest));
+        assertTrue(Files.exists(second));
+
+        // Without the eviction from the table, a new holder would record the oldest removal too.
+        final Path empty = simulation.directory().resolve("empty");
+        final FileStore late = start("b").node().files("many", empty);
+        assertTrue(late.get(NAME).isPresent());
+        await(() -> Files.exists(empty.resolve(second.getFileName())), "the oldest remaining removal");
+        assertFalse(Files.exists(empty.resolve(oldest.getFileName())));
+        assertEquals(List.of(NAME), late.list().stream().map(file -> file.name()).toList());
+    }
+
+    /** Writes the manifest file of a removal, as FILE-STORE-FORMAT.md specifies it. */
+    private static Path writeRemoval(final Path directory, final String name, final long timeMs) throws Exception
+    {
+        final MessageDigest digest = MessageDigest.getInstance("SHA-256");
+        final byte[] bytes = ByteBuffer.allocate(49 + name.length()).putLong(timeMs).putLong(-1).put(digest.digest())
+            .put((byte)name.length()).put(name.getBytes(StandardCharsets.US_ASCII)).array();
+        final HexFormat hex = HexFormat.of();
+        final String version = hex.toHexDigits(timeMs) + "-" + hex.formatHex(digest.digest(bytes), 0, 16);
+        return Files.write(directory.resolve(version + ".manifest"), bytes);
     }
 
     /** Deletes a node's directory, or the files in it that have a suffix. */

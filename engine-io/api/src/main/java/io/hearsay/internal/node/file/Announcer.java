@@ -1,6 +1,5 @@
 package io.hearsay.internal.node.file;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,9 +16,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Announcer
 {
-    /** The time for which a removal is remembered, as in a table. */
-    static final long REMOVAL_LIFETIME_MS = TimeUnit.DAYS.toMillis(30);
-
     private static final long PROGRESS_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final Host host;
@@ -66,13 +62,13 @@ final class Announcer
 
     CompletableFuture<Receipt> announce(final Manifest manifest)
     {
-        final String key = Catalog.manifestKey(manifest.name());
-        if (manifest.isRemoval())
-        {
-            final long ageMs = Math.clamp(host.time() - manifest.timeMs(), 0, REMOVAL_LIFETIME_MS - 1);
-            return table.put(key, manifest.encode(), Duration.ofMillis(REMOVAL_LIFETIME_MS - ageMs));
-        }
-        return table.put(key, manifest.encode());
+        return table.put(Catalog.manifestKey(manifest.name()), manifest.encode());
+    }
+
+    /** Deletes a removal from the table. If that overwrites a concurrent put, its holders write it again. */
+    void evict(final Manifest removal)
+    {
+        table.remove(Catalog.manifestKey(removal.name()));
     }
 
     /** Writes a holding if it has changed. If only its progress has changed, the rate is limited. */

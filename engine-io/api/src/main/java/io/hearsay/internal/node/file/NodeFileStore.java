@@ -511,7 +511,7 @@ final class NodeFileStore implements FileStore
         {
             subscriptions.forEach(Subscription::close);
             listeners.forEach(listener -> listener.registration().close());
-            agent.files().forEach(ReplicatedFile::clearConditions);
+            agent.clearConditions();
             if (synced.isDone() && !isNodeClosing)
             {
                 announcer.withdraw();

@@ -70,6 +70,17 @@ final class ReplicatedFile
         return current;
     }
 
+    /** Returns true if the next step only records the removal of a file of which this holder has no version. */
+    boolean needsRemovalWrite(final long nowNs)
+    {
+        return highest.isRemoval() && replicas.isEmpty() && store.isWanted().test(name()) && !isDelayed(nowNs);
+    }
+
+    private boolean isDelayed(final long nowNs)
+    {
+        return highest.equals(failed) && nowNs - retryNs < 0;
+    }
+
     void onManifest(final Manifest manifest)
     {
         if (manifest.isAfter(highest))
@@ -174,7 +185,7 @@ final class ReplicatedFile
      */
     long doWork(final long nowNs, final boolean isSynced, final boolean mayScan)
     {
-        if (highest.equals(failed) && nowNs - retryNs < 0)
+        if (isDelayed(nowNs))
         {
             return retryNs - nowNs;
         }
@@ -216,7 +227,7 @@ final class ReplicatedFile
             discardBelow(highest); // This comes first, because it may free the space that the removal needs.
         }
         restoreIfNeeded();
-        if (!replicas.containsKey(highest.version()))
+        if (!replicas.containsKey(highest.version()) && store.isWanted().test(name()))
         {
             store.directory().writeManifest(highest, new byte[0]);
             store.directory().sync();
@@ -420,7 +431,7 @@ final class ReplicatedFile
         List.copyOf(replicas.headMap(manifest.version()).values()).forEach(this::discard);
     }
 
-    /** Deletes a removal that has expired. */
+    /** Deletes a removal that has been evicted. */
     void discardAll()
     {
         List.copyOf(replicas.values()).forEach(this::discard);

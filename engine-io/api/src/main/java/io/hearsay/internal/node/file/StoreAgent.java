@@ -9,7 +9,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
@@ -41,6 +43,11 @@ import org.jspecify.annotations.Nullable;
 final class StoreAgent
 {
     private static final long SWEEP_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+    /** Each removal needs a disk sync, and a new holder receives all removals at once. */
+    private static final int REMOVALS_PER_CYCLE = 32;
+    /** Short files get the capacity first, so that they do not wait for a long transfer. So do recent removals. */
+    private static final Comparator<Manifest> STEP_ORDER =
+        Comparator.comparingLong(Manifest::length).thenComparingLong(each -> each.isRemoval() ? -each.timeMs() : 0);
 
     private final Host host;
     private final StoreContext store;
@@ -49,8 +56,14 @@ final class StoreAgent
     private final Executor agent;
     private final BiConsumer<String, @Nullable Replica> listener;
     private final Map<String, ReplicatedFile> files = new ConcurrentSkipListMap<>();
+    /** The files that have not been removed, by name. Puts and listings use this index to skip the removals. */
+    private final Map<String, ReplicatedFile> existing = new ConcurrentSkipListMap<>();
+    /** The other files by the version of their removal, so the oldest removal is the first on every holder. */
+    private final Map<String, ReplicatedFile> removed = new TreeMap<>();
     /** The files that need a step in the next cycle. */
     private final Set<ReplicatedFile> active = new LinkedHashSet<>();
+    /** The removals that earlier cycles have left for later. */
+    private final SequencedSet<ReplicatedFile> postponed = new LinkedHashSet<>();
     private final List<PendingReceipt> receipts = new ArrayList<>();
     private final CompletableFuture<Void> ready;
     private @Nullable CompletableFuture<Receipt> holderWrite;
@@ -92,10 +105,15 @@ final class StoreAgent
         return ready;
     }
 
-    /** Returns a live view in the order of the names. Thread-safe. */
+    /** Returns a live view of the existing files in the order of their names. Thread-safe. */
     Collection<ReplicatedFile> files()
     {
-        return files.values();
+        return existing.values();
+    }
+
+    void clearConditions()
+    {
+        files.values().forEach(ReplicatedFile::clearConditions);
     }
 
     /** Returns the file or removal with a name, or null. Thread-safe. */
@@ -108,7 +126,17 @@ final class StoreAgent
     {
         final ReplicatedFile file =
             files.computeIfAbsent(manifest.name(), _ -> new ReplicatedFile(store, manifest, listener));
+        removed.remove(file.highest().version());
         file.onManifest(manifest);
+        if (file.highest().isRemoval())
+        {
+            existing.remove(file.name());
+            removed.put(file.highest().version(), file);
+        }
+        else
+        {
+            existing.put(file.name(), file);
+        }
         active.add(file);
         return file;
     }
@@ -137,7 +165,7 @@ final class StoreAgent
         }
         final Manifest listed = catalog.manifest(name);
         final ReplicatedFile known = files.get(name);
-        if (listed != null && !isExpired(listed))
+        if (listed != null)
         {
             final Manifest highest = activate(listed).highest();
             if (isSynced && change.key().equals(Catalog.manifestKey(name)))
@@ -148,6 +176,11 @@ final class StoreAgent
         else if (known != null)
         {
             activate(known.highest());
+            // An eviction may have overwritten a put. A missing removal waits for the sweep, which may evict it too.
+            if (isSynced && !known.highest().isRemoval() && change.key().equals(Catalog.manifestKey(name)))
+            {
+                restore(known.highest());
+            }
         }
     }
 
@@ -186,10 +219,20 @@ final class StoreAgent
             sweep(nowNs);
         }
         long idleNs = sweepNs - nowNs;
-        // Short files get the capacity first, so that they do not wait for a long transfer.
-        for (final ReplicatedFile file :
-            active.stream().sorted(Comparator.comparingLong(each -> each.highest().length())).toList())
+        for (int i = 0; i < REMOVALS_PER_CYCLE && !postponed.isEmpty(); i++)
         {
+            active.add(postponed.removeFirst());
+        }
+        int removalCount = 0;
+        for (final ReplicatedFile file :
+            active.stream().sorted(Comparator.comparing(ReplicatedFile::highest, STEP_ORDER)).toList())
+        {
+            if (file.needsRemovalWrite(nowNs) && ++removalCount > REMOVALS_PER_CYCLE)
+            {
+                active.remove(file);
+                postponed.add(file);
+                continue;
+            }
             final long fileIdleNs = file.doWork(nowNs, isSynced, idleNs > 0);
             idleNs = Math.min(idleNs, fileIdleNs);
             final Holding holding = file.holding();
@@ -208,12 +251,12 @@ final class StoreAgent
             }
         }
         hasProgressed |= idleNs == 0;
-        if (hasCatalogChanged)
+        if (hasCatalogChanged || removalCount > 0)
         {
             hasCatalogChanged = false;
             receipts.removeIf(receipt -> trySettle(receipt, nowNs));
         }
-        return idleNs;
+        return postponed.isEmpty() ? idleNs : 0;
     }
 
     private void checkDirectory()
@@ -229,24 +272,17 @@ final class StoreAgent
         }
     }
 
-    /** Expires removals, repeats failed writes, and reports progress to the holders that wait for a receipt. */
+    /** Evicts removals, repeats failed writes, and reports progress to the holders that wait for a receipt. */
     private void sweep(final long nowNs)
     {
         sweepNs = nowNs + SWEEP_INTERVAL_NS;
         hasCatalogChanged = true;
-        for (final ReplicatedFile file : files.values())
+        if (isSynced)
         {
-            if (isExpired(file.highest()) && !active.contains(file))
-            {
-                file.discardAll();
-                files.remove(file.name());
-                Optional.ofNullable(catalog.manifest(file.name())).filter(listed -> !isExpired(listed))
-                    .ifPresent(this::activate);
-            }
-            else if (isSynced)
-            {
-                restore(file.highest());
-            }
+            final int excessCount = Math.max(0, removed.size() - FileStore.MAX_REMOVALS);
+            removed.values().stream().limit(excessCount).filter(this::isSettled).toList().forEach(this::evict);
+            existing.values().forEach(file -> restore(file.highest()));
+            removed.values().forEach(file -> restore(file.highest()));
         }
         if (isSynced && announcer.mayWrite())
         {
@@ -271,24 +307,35 @@ final class StoreAgent
 
     private void restore(final Manifest highest)
     {
-        if (highest.isAfter(catalog.manifest(highest.name())) && !isExpired(highest) && announcer.mayWrite())
+        if (highest.isAfter(catalog.manifest(highest.name())) && announcer.mayWrite())
         {
             announcer.announce(highest);
         }
     }
 
-    private boolean isExpired(final Manifest manifest)
+    /** Returns true if all live holders have applied a removal. Even a new removal is old if its clock is behind. */
+    private boolean isSettled(final ReplicatedFile file)
     {
-        return manifest.isRemoval() && host.time() - manifest.timeMs() >= Announcer.REMOVAL_LIFETIME_MS;
+        return !active.contains(file) && !postponed.contains(file) &&
+            catalog.holders().stream().allMatch(each -> catalog.holding(each, file.name()).hasApplied(file.highest()));
+    }
+
+    /** Evicts by count and never by age, because nothing else distinguishes an outdated file from an only copy. */
+    private void evict(final ReplicatedFile file)
+    {
+        file.discardAll();
+        files.remove(file.name());
+        removed.remove(file.highest().version());
+        if (catalog.manifest(file.name()) != null && announcer.mayWrite())
+        {
+            announcer.evict(file.highest());
+        }
     }
 
     /** Throws an exception if a put would exceed the number of files. Thread-safe. */
     void requireSpaceFor(final String name)
     {
-        final long otherCount =
-            files.values().stream().filter(file -> !file.highest().isRemoval() && !file.name().equals(name)).count();
-        final ReplicatedFile file = files.get(name);
-        if (otherCount >= FileStore.MAX_FILES && (file == null || file.highest().isRemoval()))
+        if (existing.size() >= FileStore.MAX_FILES && !existing.containsKey(name))
         {
             throw new TableFullException("Cannot put the " + store.describe(name) + ", because a store has at most " +
                 FileStore.MAX_FILES + " files. Remove files, combine them into an archive, or use another store.");
@@ -399,6 +446,10 @@ final class StoreAgent
     private @Nullable Outcome outcomeOf(final PendingReceipt receipt, final long nowNs)
     {
         final ReplicatedFile file = files.get(receipt.manifest().name());
+        if (file != null && file.needsRemovalWrite(nowNs))
+        {
+            return null; // No holding shows that this removal is not on disk yet.
+        }
         return receipt.outcome(store, file == null ? receipt.manifest() : file.highest(), nowNs);
     }
 
@@ -408,7 +459,7 @@ final class StoreAgent
         final List<Holder> holders = new ArrayList<>(catalog.holders());
         holders.removeIf(holder -> holder.isGuest() || holder.id() == store.holderId());
         final List<FileTransfer> transfers = new ArrayList<>();
-        for (final ReplicatedFile file : files.values())
+        for (final ReplicatedFile file : existing.values())
         {
             if (store.isWanted().test(file.name()))
             {
@@ -423,7 +474,7 @@ final class StoreAgent
     private static void addTransfer(
         final List<FileTransfer> transfers, final Manifest file, final @Nullable Member member, final Holding holding)
     {
-        if (member != null && !file.isRemoval() && !holding.hasApplied(file))
+        if (member != null && !holding.hasApplied(file))
         {
             final Optional<String> problem = Optional.of(holding.problemWith(file)).filter(text -> !text.isEmpty());
             transfers.add(new Transfer(file, member, holding.receivedLengthOf(file), problem));
