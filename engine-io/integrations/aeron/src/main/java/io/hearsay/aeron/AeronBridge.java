@@ -54,7 +54,6 @@ public interface AeronBridge extends Agent, AutoCloseable
      * Maintains the bridge's connections to Hearsay and Aeron, and forwards pending messages between the two systems.
      *
      * @return the amount of work done, or 0 if the bridge is idle or closed.
-     * @throws org.agrona.concurrent.AgentTerminationException to stop the runner, as {@link #close()} describes.
      */
     @Override
     int doWork();
@@ -104,8 +103,7 @@ public interface AeronBridge extends Agent, AutoCloseable
     /**
      * Disconnects this bridge from Aeron and from the Hearsay engine. Messages that Aeron or the engine has already
      * accepted from the bridge are still delivered. If the bridge is in a duty cycle, its resources are released when
-     * that cycle ends. An <code>AgentRunner</code> or <code>AgentInvoker</code> that runs only this bridge then stops,
-     * whereas a <code>CompositeAgent</code> keeps running its other agents. Idempotent.
+     * that cycle ends. Idempotent.
      */
     @Override
     void close();

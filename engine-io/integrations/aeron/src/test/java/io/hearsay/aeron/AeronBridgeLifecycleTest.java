@@ -6,13 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.hearsay.engine.ClientContext;
 import io.hearsay.internal.aeron.StreamAddress;
 import io.hearsay.internal.core.testing.Seeded;
-import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.YieldingIdleStrategy;
@@ -173,32 +171,6 @@ class AeronBridgeLifecycleTest
                 fixture.await(() -> first.isConnected() && second.isConnected(), "the bridges");
             }
             fixture.await(() -> fixture.engines.get(0).counter("clients") == 0, "both bridges to detach");
-        }
-    }
-
-    @Test
-    void shouldStopOnlyARunnerThatRunsNoOtherAgentWhenClosed()
-    {
-        try (BridgeFixture fixture = new BridgeFixture(directory))
-        {
-            fixture.startEngines(1);
-            final List<Throwable> errors = new CopyOnWriteArrayList<>();
-            final AeronBridge alone = AeronBridge.connect(fixture.context(0).republish(1, IPC, 5));
-            final AeronBridge shared = AeronBridge.connect(fixture.context(0).republish(1, IPC, 5));
-            try (AgentRunner runner = new AgentRunner(YieldingIdleStrategy.INSTANCE, errors::add, null, alone);
-                AgentInvoker invoker = new AgentInvoker(errors::add, null, new CompositeAgent(shared)))
-            {
-                AgentRunner.startOnThread(runner);
-                invoker.start();
-
-                alone.close();
-                shared.close();
-
-                fixture.await(runner::isClosed, "the runner to stop");
-                invoker.invoke();
-                assertTrue(invoker.isRunning());
-                assertEquals(List.of(), errors);
-            }
         }
     }
 

@@ -10,11 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.hearsay.aeron.AeronBridge;
 import io.hearsay.aeron.AeronBridgeCounter;
 import io.hearsay.engine.GossipClient;
-import io.hearsay.internal.host.AgentTermination;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.Int2ObjectHashMap;
-import org.agrona.concurrent.AgentInvoker;
-import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SystemNanoClock;
 
 /** Runs the bridge's duty cycle. If the bridge is closed during a cycle, the agent thread releases its resources. */
@@ -39,7 +36,6 @@ public final class DefaultAeronBridge implements AeronBridge
     private final long intervalNs;
     private long checkDeadlineNs = SystemNanoClock.INSTANCE.nanoTime();
     private boolean isGossipClosed;
-    private boolean hasSeenClose;
 
     public DefaultAeronBridge(final BridgeOptions options)
     {
@@ -84,11 +80,6 @@ public final class DefaultAeronBridge implements AeronBridge
     {
         if (!state.compareAndSet(IDLE, WORKING))
         {
-            if (!hasSeenClose && state.get() == CLOSED)
-            {
-                hasSeenClose = true;
-                stopIfRunner(StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE).getCallerClass());
-            }
             return 0;
         }
 
@@ -102,15 +93,6 @@ public final class DefaultAeronBridge implements AeronBridge
             {
                 free();
             }
-        }
-    }
-
-    /** Any other caller, such as a composite agent, may run further agents that must outlive the bridge. */
-    private static void stopIfRunner(final Class<?> caller)
-    {
-        if (caller == AgentRunner.class || caller == AgentInvoker.class)
-        {
-            throw AgentTermination.expected("The Aeron bridge is closed.");
         }
     }
 
