@@ -80,7 +80,7 @@ class SmallHeapTest
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"32k", "80k"})
+    @ValueSource(strings = {"32k", "64k"})
     void shouldReportDirectMemoryExhaustionDuringLaunch(final String limit) throws IOException, InterruptedException
     {
         final Path key = directory.resolve("key");
