@@ -1,6 +1,7 @@
 package io.hearsay.internal.scenario.table;
 
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
@@ -20,30 +21,49 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Tag("long")
 class TableSoakScenarioTest
 {
-    private static final int REPLACEMENTS = 5_000;
     private static final int PAIRS_PER_REPLACEMENT = 2_000;
     private static final String SEED = "10.0.0.0:7400";
 
-    private final SimulatedCluster cluster = new SimulatedCluster(1).link(SimulatedLink.LAN)
-        .set(EngineOption.TABLE_LENGTH, EngineOption.TABLE_LENGTH.defaultValue());
+    private final SimulatedCluster cluster = new SimulatedCluster(1).link(SimulatedLink.LAN);
 
     @Test
     void shouldUseBoundedMemoryForTenMillionPairsAndFiveThousandReplacements()
+    {
+        cluster.set(EngineOption.TABLE_LENGTH, EngineOption.TABLE_LENGTH.defaultValue());
+
+        churn(5_000, _ -> false);
+
+        assertTrue(cluster.node(0).agent().state().table.allocatedLength() <= 4 * 1024 * 1024);
+    }
+
+    /**
+     * The removed keys fill the store, because the vanished members may return. Several hosts vanish per minute, which
+     * would leave the two running nodes in a minority by default.
+     */
+    @Test
+    void shouldUseBoundedMemoryWhileHostsVanish()
+    {
+        cluster.set(EngineOption.TABLE_LENGTH, 1024 * 1024).set(EngineOption.MIN_MEMBERS, 1);
+
+        churn(1_000, round -> round % 10 == 0);
+    }
+
+    private void churn(final int replacements, final IntPredicate isCrash)
     {
         cluster.add().discover(SEED);
         cluster.add().discover(SEED);
         cluster.run(3 * SECOND_NS);
         final TableClient client = new TableClient(cluster, 0).unchecked();
         long halfwayLength = 0;
-        for (int round = 0; round < REPLACEMENTS; round++)
+        for (int round = 0; round < replacements; round++)
         {
-            replaceMember(round);
+            replaceMember(round, isCrash.test(round));
             for (int i = round * PAIRS_PER_REPLACEMENT; i < (round + 1) * PAIRS_PER_REPLACEMENT; i++)
             {
                 assertTrue(client.put("session-" + i, "user") && client.remove("session-" + i));
             }
             cluster.runUntil(client::isConfirmed, 10 * SECOND_NS);
-            if (round == REPLACEMENTS / 2)
+            if (round == replacements / 2)
             {
                 halfwayLength = footprint(client);
             }
@@ -57,15 +77,14 @@ class TableSoakScenarioTest
         assertEquals(Set.of("leader"), TableClient.values(seed).keySet());
         assertEquals(TableClient.values(seed), TableClient.values(cluster.node(1)));
         assertEquals(0, seed.counter(CounterDescriptor.RECORDS_REJECTED));
-        assertTrue(seed.agent().state().table.allocatedLength() <= 4 * 1024 * 1024);
         // Each replacement adds a writer to the version vector, whose own limit ReconciliationTest covers.
-        assertTrue(finalLength - halfwayLength < REPLACEMENTS / 2 * 1_024, halfwayLength + " became " + finalLength);
+        assertTrue(finalLength - halfwayLength < replacements / 2 * 1_024, halfwayLength + " became " + finalLength);
     }
 
-    /** Replaces the second node with one at a new address, which writes a value. Every tenth node crashes. */
-    private void replaceMember(final int round)
+    /** Replaces the second node with one at a new address, which writes a value. */
+    private void replaceMember(final int round, final boolean isCrash)
     {
-        if (round % 10 == 0)
+        if (isCrash)
         {
             cluster.crash(1);
             cluster.runUntil(() -> cluster.node(0).counter(CounterDescriptor.MEMBERS) == 1, 10 * SECOND_NS);
