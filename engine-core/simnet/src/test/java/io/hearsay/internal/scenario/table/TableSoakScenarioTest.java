@@ -36,14 +36,11 @@ class TableSoakScenarioTest
         assertTrue(cluster.node(0).agent().state().table.allocatedLength() <= 4 * 1024 * 1024);
     }
 
-    /**
-     * The removed keys fill the store, because the vanished members may return. Several hosts vanish per minute, which
-     * would leave the two running nodes in a minority by default.
-     */
+    /** The removed keys fill the store, because the vanished members may return. */
     @Test
     void shouldUseBoundedMemoryWhileHostsVanish()
     {
-        cluster.set(EngineOption.TABLE_LENGTH, 1024 * 1024).set(EngineOption.MIN_MEMBERS, 1);
+        cluster.set(EngineOption.TABLE_LENGTH, 1024 * 1024);
 
         churn(1_000, round -> round % 10 == 0);
     }
@@ -63,12 +60,12 @@ class TableSoakScenarioTest
                 assertTrue(client.put("session-" + i, "user") && client.remove("session-" + i));
             }
             cluster.runUntil(client::isConfirmed, 10 * SECOND_NS);
+            cluster.run(10 * SECOND_NS); // Even a healthy cluster keeps each removed key for up to twice as long.
             if (round == replacements / 2)
             {
                 halfwayLength = footprint(client);
             }
         }
-        cluster.run(10 * SECOND_NS);
 
         final SimulatedNode seed = cluster.node(0);
         final long finalLength = footprint(client);
