@@ -71,29 +71,6 @@ final class LinkCases
             .metric("gaps", hearsay.gaps());
     }
 
-    /** Measures one Hearsay sender and one TCP flow that share the bottleneck. */
-    Row competing(final Link link) throws IOException
-    {
-        try (ShapedNetwork network = new ShapedNetwork(link, 1, congestionControl);
-            Transfer hearsay = new Transfer(network, Protocol.HEARSAY, 1);
-            Transfer tcp = new Transfer(network, Protocol.TCP, 1))
-        {
-            hearsay.saturate(length, Transfer.UNLIMITED);
-            tcp.saturate(length, Transfer.UNLIMITED);
-            sleep(warmupNs);
-            final Deliveries tcpStart = tcp.deliveries();
-            final Goodput goodput = measure(network, hearsay);
-            final double tcpMbps = tcp.deliveries().mbpsSince(tcpStart, length);
-            tcp.checkEndpoints();
-            return new Row().of("competing", link).of("TCP", congestionControl)
-                .metric("Hearsay Mbit/s", goodput.mbps())
-                .metric("TCP Mbit/s", tcpMbps)
-                .metric("TCP % of link", 100 * tcpMbps / link.mbps())
-                .metric("drops %", goodput.dropPercent())
-                .metric("gaps", goodput.gaps());
-        }
-    }
-
     /** Measures the one-way latency of small messages from a second client or connection during a bulk transfer. */
     Row latency(final Link link, final Protocol protocol) throws IOException
     {

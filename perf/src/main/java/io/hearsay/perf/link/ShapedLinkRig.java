@@ -16,7 +16,7 @@ import io.hearsay.system.support.Link;
  * Compares Hearsay with TCP over a {@link ShapedNetwork}, which requires root. The protocol that runs first alternates
  * between rounds. The options and their defaults are:
  * <ul>
- * <li><code>cases</code> (goodput,competing,latency,catchup): the measurements, see {@link LinkCases};</li>
+ * <li><code>cases</code> (goodput,latency,catchup): the measurements, see {@link LinkCases};</li>
  * <li><code>links</code> (10/40/50,100/40/64): the rate in Mbit/s, RTT in ms and queue in kB of each link;</li>
  * <li><code>senders</code> (1,4): the numbers of senders in the goodput case;</li>
  * <li><code>length</code> (1024): the length of bulk messages in bytes;</li>
@@ -30,7 +30,7 @@ import io.hearsay.system.support.Link;
  */
 public final class ShapedLinkRig implements Rig
 {
-    private static final String CASES = "goodput,competing,latency,catchup";
+    private static final String CASES = "goodput,latency,catchup";
 
     /** One round of one case. */
     private interface Measurement
@@ -77,7 +77,6 @@ public final class ShapedLinkRig implements Rig
             {
                 case "goodput" -> links.forEach((link) -> senderCounts.forEach(
                     (senders) -> all.add((first, second) -> List.of(cases.goodput(link, senders, first)))));
-                case "competing" -> links.forEach((link) -> all.add((first, second) -> List.of(cases.competing(link))));
                 case "latency" -> links.forEach((link) ->
                     all.add((first, second) -> List.of(cases.latency(link, first), cases.latency(link, second))));
                 case "catchup" -> all.add(
