@@ -20,7 +20,7 @@ import io.hearsay.system.support.SwitchedNetwork;
 
 /**
  * Measures the healthy receivers of a 5 MB/s stream while one member pauses, has a thin link or crashes. It requires
- * root, and the module's README explains the results. The options and their defaults are:
+ * root, and <code>RESULTS.md</code> explains the results. The options and their defaults are:
  * <ul>
  * <li><code>systems</code> (hearsay,hearsay-max-lag,aeron-min,aeron-max,jgroups): the systems, whose order rotates
  * between rounds;</li>
