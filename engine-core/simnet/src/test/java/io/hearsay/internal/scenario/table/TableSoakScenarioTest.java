@@ -42,7 +42,7 @@ class TableSoakScenarioTest
     {
         cluster.set(EngineOption.TABLE_LENGTH, 1024 * 1024);
 
-        churn(1_000, round -> round % 10 == 0);
+        churn(5_000, round -> round % 10 == 0);
     }
 
     private void churn(final int replacements, final IntPredicate isCrash)
