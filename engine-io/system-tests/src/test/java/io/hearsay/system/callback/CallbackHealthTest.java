@@ -7,12 +7,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import io.hearsay.Codec;
 import io.hearsay.Hearsay;
 import io.hearsay.Subscription;
 import io.hearsay.SubscriptionOptions;
+import io.hearsay.Table;
 import io.hearsay.Topic;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.node.table.ReservedTables;
 import io.hearsay.system.fixture.SimulatedFixture;
 import io.hearsay.system.swarm.LogCapture;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +65,26 @@ class CallbackHealthTest extends SimulatedFixture
 
         release();
         await(() -> node.health().notices().size() == 1, "the notices of the released listeners to end");
+    }
+
+    /** The watchers of roles and file stores only appear slow if their threads wait for a processor or a disk. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotBlameApplicationForWatcherOfReservedTable(final boolean isDirect)
+    {
+        final Hearsay node = join("a");
+        final Table<String> table = ((ReservedTables)node).reservedTable("hearsay.test", Codec.text());
+        table.watch(_ -> block(), isDirect ? Hearsay.directExecutor() : host("a").newScheduler("store"));
+
+        table.put("key", "value");
+        awaitBlocked();
+        simulation.run(Duration.ofSeconds(3));
+        release();
+        simulation.run(Duration.ofSeconds(3));
+
+        assertFalse(hasWarning(Warning.Code.CALLBACK_DELAYED));
+        assertFalse(hasWarning(Warning.Code.CALLBACK_STALLED));
+        assertFalse(hasWarning(Warning.Code.SLOW_LISTENER));
     }
 
     @Test

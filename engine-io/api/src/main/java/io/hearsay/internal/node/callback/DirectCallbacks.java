@@ -156,7 +156,7 @@ public final class DirectCallbacks implements EngineTasks
             running = mailbox;
             mailbox.runDirectTurn();
             nowNs = host.nanoTime();
-            if (nowNs - callNs >= LONG_CALL_NS)
+            if (nowNs - callNs >= LONG_CALL_NS && !mailbox.isInternal())
             {
                 onLongCall(mailbox, nowNs - callNs, nowNs);
             }

@@ -57,6 +57,7 @@ public final class Mailbox
     private boolean isRejected;
     private boolean isEnded;
     private volatile boolean affectsHealth = true;
+    private volatile boolean isInternal;
     private volatile BooleanSupplier harmsOthers = () -> false;
     private Suspension suspension = Suspension.NONE;
 
@@ -253,9 +254,20 @@ public final class Mailbox
         affectsHealth = false;
     }
 
+    /** Marks the listener as Hearsay's own code, for whose delays no warning blames the application. */
+    public void markInternal()
+    {
+        isInternal = true;
+    }
+
+    boolean isInternal()
+    {
+        return isInternal;
+    }
+
     boolean affectsHealth()
     {
-        return affectsHealth;
+        return affectsHealth && !isInternal;
     }
 
     /** Sets the thread-safe condition under which a slow listener delays others or loses messages. */

@@ -13,6 +13,7 @@ import io.hearsay.Change;
 import io.hearsay.Subscription;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.client.table.TableFeed;
+import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.table.TableWatcher;
 import io.hearsay.internal.core.table.WatchEvent;
 import io.hearsay.internal.node.callback.Registrations;
@@ -74,6 +75,11 @@ public final class Watchers
     {
         final Registration registration =
             registrations.create("a listener for table \"" + name + "\"", executor).deferReady();
+        if (executor != null && name.startsWith(TableLimits.RESERVED_PREFIX))
+        {
+            // A watcher in the shared pool is still reported, because the application can starve it of threads.
+            registration.mailbox().markInternal();
+        }
         final TableSubscription<V> subscription = new TableSubscription<>(registration, encoding, listener);
         final TableWatcher watcher = new Watch(name, subscription).watcher;
         watchCount.incrementAndGet();
