@@ -74,6 +74,27 @@ class MinorityTest extends HostsFixture
     }
 
     @Test
+    void shouldHaveANoticeUntilTheTablesHaveCaughtUp()
+    {
+        startCluster(3);
+        cutOff(2);
+        simulation.run(ofSeconds(90));
+        IntStream.range(0, 1_000).forEach(i -> node(0).table("limits").put("key " + i, " ".repeat(1_000)));
+        get(write(0));
+
+        network.heal();
+        for (int ms = 0; node(2).table("limits").get("EURUSD") == null; ms++)
+        {
+            assertFalse(node(2).health().notices().isEmpty(), "The outdated node has no notice.");
+            assertTrue(ms < 10_000, "The node does not catch up.");
+            simulation.run(ofMillis(1));
+        }
+        simulation.run(ofSeconds(3));
+
+        assertEquals(List.of(), node(2).health().notices());
+    }
+
+    @Test
     void shouldBypassCachesInAMinority()
     {
         startCluster(3);
