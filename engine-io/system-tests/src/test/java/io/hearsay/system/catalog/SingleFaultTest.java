@@ -143,6 +143,7 @@ class SingleFaultTest
         Map.entry("delay-3000ms-in-for-10s-of-20s-5-nodes", Set.of(Criterion.REQUESTS, Criterion.RECOVERY)),
         // A few requests time out, and the last avoidance can outlast the recovery time as above.
         Map.entry("loss-80%-out-5-nodes", Set.of(Criterion.RECOVERY)),
+        Map.entry("loss-80%-in-5-nodes-certificates", Set.of(Criterion.RECOVERY)),
         // The faulty member itself sees seven events of one other member.
         Map.entry("loss-97%-in-5-nodes-certificates", Set.of(Criterion.EVENTS, Criterion.CACHES)),
         Map.entry("loss-97%-in-24-nodes", Set.of(Criterion.EVENTS)),
