@@ -109,7 +109,7 @@ class FileStoreTest extends FileFixture
         }
         assertThrows(IllegalArgumentException.class, () -> a.store().put("huge", sparse));
         assertFails("is not a regular file", a.store().put("directory", simulation.directory()));
-        assertFails("NoSuchFileException", a.store().put("absent", Path.of("absent")));
+        assertFails("absent does not exist", a.store().put("absent", Path.of("absent")));
         assertEquals(List.of(), a.store().list());
     }
 

@@ -19,6 +19,7 @@ import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.node.callback.Callbacks;
 import io.hearsay.internal.node.table.ReservedTables;
+import io.hearsay.internal.shm.FileFailure;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -101,7 +102,7 @@ public final class FileStores
         catch (final IOException ex)
         {
             throw new UncheckedIOException(
-                "Cannot open the file store \"" + name + "\" in " + directory + ": " + ex, ex);
+                "Cannot open the file store \"" + name + "\" in " + directory + ": " + FileFailure.describe(ex), ex);
         }
     }
 

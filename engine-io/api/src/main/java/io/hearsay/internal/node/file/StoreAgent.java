@@ -31,6 +31,7 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.node.file.Catalog.Holder;
 import io.hearsay.internal.node.file.PendingReceipt.Outcome;
 import io.hearsay.internal.node.file.StoreDirectory.Upload;
+import io.hearsay.internal.shm.FileFailure;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -396,7 +397,8 @@ final class StoreAgent
     /** Describes a put that has published nothing. Thread-safe. */
     UncheckedIOException putFailure(final String name, final IOException cause)
     {
-        return new UncheckedIOException("Cannot put the " + store.describe(name) + ": " + cause, cause);
+        return new UncheckedIOException(
+            "Cannot put the " + store.describe(name) + ": " + FileFailure.describe(cause), cause);
     }
 
     private void await(final PendingReceipt receipt)
