@@ -1,5 +1,7 @@
 package io.hearsay;
 
+import java.util.Objects;
+
 /** Reports lost messages to the {@linkplain HearsayBuilder#errorHandler error handler}. */
 public final class GapException extends HearsayException
 {
@@ -14,7 +16,7 @@ public final class GapException extends HearsayException
      */
     public GapException(final Gap gap)
     {
-        super("Delivery gap: this node missed " + gap +
+        super("Delivery gap: this node missed " + Objects.requireNonNull(gap, "gap") +
             ". Set SubscriptionOptions.gapHandler to reload state that depends on the missed messages." +
             (gap.cause() == GapCause.SLOW_CONSUMER ?
             " To keep broadcasts for a slow listener, give the node a journal and make the subscription durable." : ""),

@@ -10,12 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import io.hearsay.Hearsay;
 import io.hearsay.system.api.PublicApi.Call;
 import io.hearsay.test.TestCluster;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Passes null for each parameter of the public API, and as an element of each array, collection and map. */
@@ -45,6 +48,29 @@ class NullArgumentTest
 
         assertEquals("", String.join("\n", faults));
         assertTrue(checkedCount > 300, "only " + checkedCount + " arguments were checked");
+    }
+
+    @Test
+    void shouldNameNullArgumentsOfMapView()
+    {
+        TestCluster.test(1, cluster ->
+        {
+            final Map<String, String> map = cluster.start("a", () -> Hearsay.builder().build().start())
+                .table("t").asMap();
+
+            assertNames("entries", () -> map.putAll(null));
+            assertNames("action", () -> map.forEach(null));
+            assertNames("filter", () -> map.keySet().removeIf(null));
+            assertNames("keys", () -> map.keySet().removeAll(null));
+            assertNames("keys", () -> map.keySet().retainAll(null));
+            assertNames("keys", () -> map.keySet().containsAll(null));
+            assertNames("elements", () -> map.values().containsAll(null));
+        });
+    }
+
+    private static void assertNames(final String name, final Executable call)
+    {
+        assertEquals(name, assertThrows(NullPointerException.class, call).getMessage());
     }
 
     private void check(final Samples samples, final Call call) throws ReflectiveOperationException

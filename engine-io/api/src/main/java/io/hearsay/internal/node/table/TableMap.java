@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
@@ -32,7 +33,8 @@ final class TableMap<V> extends AbstractMap<String, V>
 {
     private static final byte[] ALL_KEYS = new byte[0];
     private static final String USE_PUT = "Give each key a single writer that calls Table.get and Table.put, with " +
-        "the time to live if the entry has one. For counters and locks, use a database.";
+        "the time to live if the entry has one. To count events, use Hearsay.counters. For exact amounts and locks, " +
+        "use a database.";
     private static final String USE_REMOVE = "Remove the key unconditionally with remove(key) or through keySet().";
 
     private final TableReads<V> reads;
@@ -111,7 +113,7 @@ final class TableMap<V> extends AbstractMap<String, V>
     @Override
     public void putAll(final Map<? extends String, ? extends V> entries)
     {
-        putAllAction.accept(entries);
+        putAllAction.accept(Objects.requireNonNull(entries, "entries"));
     }
 
     @Override
@@ -179,6 +181,12 @@ final class TableMap<V> extends AbstractMap<String, V>
     public V merge(final String key, final V value, final BiFunction<? super V, ? super V, ? extends V> function)
     {
         throw notAtomic("merge", USE_PUT);
+    }
+
+    @Override
+    public void forEach(final BiConsumer<? super String, ? super V> action)
+    {
+        super.forEach(Objects.requireNonNull(action, "action"));
     }
 
     @Override
@@ -364,7 +372,7 @@ final class TableMap<V> extends AbstractMap<String, V>
         @Override
         public boolean removeIf(final Predicate<? super String> filter)
         {
-            final List<String> keys = stream().filter(filter).toList();
+            final List<String> keys = stream().filter(Objects.requireNonNull(filter, "filter")).toList();
             removeAction.accept(keys);
             return !keys.isEmpty();
         }
@@ -372,6 +380,7 @@ final class TableMap<V> extends AbstractMap<String, V>
         @Override
         public boolean removeAll(final Collection<?> keys)
         {
+            Objects.requireNonNull(keys, "keys");
             final List<String> valid =
                 keys.stream().filter(TableMap::isKey).map(String.class::cast).distinct().toList();
             final boolean hasAny = valid.stream().anyMatch(key -> reads.localBytes(key) != null);
@@ -382,7 +391,13 @@ final class TableMap<V> extends AbstractMap<String, V>
         @Override
         public boolean retainAll(final Collection<?> keys)
         {
-            return removeIf(Predicate.not(keys::contains));
+            return removeIf(Predicate.not(Objects.requireNonNull(keys, "keys")::contains));
+        }
+
+        @Override
+        public boolean containsAll(final Collection<?> keys)
+        {
+            return super.containsAll(Objects.requireNonNull(keys, "keys"));
         }
 
         @Override
@@ -455,6 +470,12 @@ final class TableMap<V> extends AbstractMap<String, V>
         public Spliterator<E> spliterator()
         {
             return Spliterators.spliteratorUnknownSize(iterator(), Spliterator.NONNULL);
+        }
+
+        @Override
+        public boolean containsAll(final Collection<?> elements)
+        {
+            return super.containsAll(Objects.requireNonNull(elements, "elements"));
         }
 
         @Override
