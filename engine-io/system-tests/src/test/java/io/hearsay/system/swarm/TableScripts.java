@@ -98,6 +98,8 @@ final class TableScripts
         IntStream.range(0, 110).forEach(i -> cluster.node(0).remove("n0-" + i));
         cluster.run(ofSeconds(10));
         assertEquals(cluster.node(0).values(), cluster.node(1).values());
+
+        cluster.run(ofSeconds(45)); // A member whose host has vanished may return with the entries, while it is missing.
         assertFalse(cluster.node(0).isDegraded() || cluster.node(1).isDegraded());
     }
 
