@@ -99,7 +99,7 @@ final class TableScripts
         cluster.run(ofSeconds(10));
         assertEquals(cluster.node(0).values(), cluster.node(1).values());
 
-        cluster.run(ofSeconds(45)); // A member whose host has vanished may return with the entries, while it is missing.
+        cluster.run(ofSeconds(45)); // The vanished member may return with the entries for a minute.
         assertFalse(cluster.node(0).isDegraded() || cluster.node(1).isDegraded());
     }
 
