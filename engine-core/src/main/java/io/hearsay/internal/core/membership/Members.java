@@ -24,6 +24,7 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.publish.Outbox;
+import io.hearsay.internal.core.replication.RejoinNotice;
 import io.hearsay.internal.core.security.SecurityPolicy;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.Warning;
@@ -97,6 +98,7 @@ public final class Members
         final PacketTransport transport,
         final Outbox outbox,
         final MessageStore store,
+        final RejoinNotice rejoinNotice,
         final MemberEntry self)
     {
         clock = env.clock();
@@ -113,7 +115,7 @@ public final class Members
         announcer = new MemberAnnouncer(env, localNode, outbox, security, addLocalAttributes(self));
         successors = new Successors(localNode, peers, store.origins(), transport);
         rows = new MemberRows(env, registry, peers, security, successors);
-        missing = new MissingMembers(env, peers, registry, successors, announcer);
+        missing = new MissingMembers(env, peers, registry, successors, announcer, rejoinNotice);
         witnesses = new Witnesses(env, peers, missing, rows, announcer);
         list = new MemberList(env, localNode, store, peers, security, registry, rows, announcer, missing, witnesses);
         presumed = new PresumedMembers(env, localNode, store.origins(), peers, registry, list);

@@ -18,9 +18,12 @@ import io.hearsay.internal.core.membership.KnownMember.State;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.replication.RejoinNotice;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.MemberEntry;
 import org.jspecify.annotations.NullMarked;
+
+import static io.hearsay.internal.core.options.ProtocolParameters.MISSING_TIMEOUT_NS;
 
 /**
  * Counts the <em>missing</em> members, which have failed but may still be running, and publishes the number of members
@@ -34,9 +37,8 @@ final class MissingMembers
 {
     /** An address that discovery has removed earlier than this before a failure says nothing about that failure. */
     private static final long MAX_DELISTED_NS = 60_000 * CycleClock.MS_NS;
-    private static final long FORGET_NS = 60_000 * CycleClock.MS_NS;
     private static final long MAX_PARTITION_NS = TimeUnit.DAYS.toNanos(30);
-    private static final long LOST_HALF_NS = 60 * FORGET_NS;
+    private static final long LOST_HALF_NS = TimeUnit.HOURS.toNanos(1);
 
     private final CycleClock clock;
     private final EngineCounters counters;
@@ -45,6 +47,7 @@ final class MissingMembers
     private final MemberRegistry registry;
     private final Successors successors;
     private final MemberAnnouncer announcer;
+    private final RejoinNotice rejoinNotice;
     private final int minMembers;
     private final long peerTimeoutNs;
 
@@ -68,7 +71,8 @@ final class MissingMembers
         final PeerTable peers,
         final MemberRegistry registry,
         final Successors successors,
-        final MemberAnnouncer announcer)
+        final MemberAnnouncer announcer,
+        final RejoinNotice rejoinNotice)
     {
         clock = env.clock();
         counters = env.counters();
@@ -77,6 +81,7 @@ final class MissingMembers
         this.registry = registry;
         this.successors = successors;
         this.announcer = announcer;
+        this.rejoinNotice = rejoinNotice;
         minMembers = env.settings().getInt(EngineOption.MIN_MEMBERS);
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
         counters.set(EngineField.REQUIRED_MEMBERS, minMembers);
@@ -201,7 +206,7 @@ final class MissingMembers
 
         final long missingNs = sinceNs.getOrDefault(member, clock.nowNs());
         final boolean isExpired =
-            clock.nowNs() - Math.max(majorityNs, Math.max(missingNs, member.aliveNs())) >= FORGET_NS;
+            clock.nowNs() - Math.max(majorityNs, Math.max(missingNs, member.aliveNs())) >= MISSING_TIMEOUT_NS;
         if (isExpired && sinceNs.size() == counters.get(EngineField.MEMBERS))
         {
             expiredHalf = sinceNs.size();
@@ -271,6 +276,14 @@ final class MissingMembers
         {
             majorityNs = isMinority ? CycleClock.NEVER : clock.nowNs();
             announcer.isMinority(isMinority);
+            if (!isMinority)
+            {
+                rejoinNotice.onMinorityEnded();
+            }
+        }
+        if (isMinority && missingCount > 0)
+        {
+            rejoinNotice.onPartitioned();
         }
         report(isMinority);
     }

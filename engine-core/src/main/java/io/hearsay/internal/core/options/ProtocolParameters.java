@@ -33,6 +33,9 @@ public final class ProtocolParameters
     /** The time for which a new node waits for every seed, before it may conclude that the cluster is new. */
     public static final long SEED_TIMEOUT_NS = 30_000_000_000L;
 
+    /** The time for which a node that is not in a minority expects a failed member to return. */
+    public static final long MISSING_TIMEOUT_NS = 60_000_000_000L;
+
     private ProtocolParameters()
     {
     }

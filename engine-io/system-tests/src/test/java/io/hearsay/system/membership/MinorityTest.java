@@ -73,10 +73,12 @@ class MinorityTest extends HostsFixture
         assertEquals(List.of(), warnings(0, Warning.Code.CLOSED_UNACKNOWLEDGED));
     }
 
-    @Test
-    void shouldHaveANoticeUntilTheTablesHaveCaughtUp()
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void shouldHaveANoticeUntilTheTablesHaveCaughtUp(final int minMembers)
     {
-        startCluster(3);
+        startCluster(3, addresses.get(0), builder -> builder.minMembers(minMembers));
+        assertEquals(List.of(), node(0).health().notices());
         cutOff(2);
         simulation.run(ofSeconds(90));
         IntStream.range(0, 1_000).forEach(i -> node(0).table("limits").put("key " + i, " ".repeat(1_000)));
