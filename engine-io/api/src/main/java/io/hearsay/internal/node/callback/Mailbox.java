@@ -22,6 +22,12 @@ import org.agrona.CloseHelper;
  */
 public final class Mailbox
 {
+    /** Identifies what reports a listener that is slow. */
+    private enum Reporter
+    {
+        NODE, OWNER, NONE
+    }
+
     /** The estimated heap usage of one queued call in bytes, excluding its payload. */
     public static final int CALL_OVERHEAD = 128;
 
@@ -56,8 +62,7 @@ public final class Mailbox
     private boolean isActive;
     private boolean isRejected;
     private boolean isEnded;
-    private volatile boolean affectsHealth = true;
-    private volatile boolean isInternal;
+    private volatile Reporter reporter = Reporter.NODE;
     private volatile BooleanSupplier harmsOthers = () -> false;
     private Suspension suspension = Suspension.NONE;
 
@@ -251,23 +256,23 @@ public final class Mailbox
     /** Keeps this listener's {@link #problem()} out of the node's health, because its owner reports it. */
     public void excludeFromHealth()
     {
-        affectsHealth = false;
+        reporter = Reporter.OWNER;
     }
 
     /** Marks the listener as Hearsay's own code, for whose delays no warning blames the application. */
     public void markInternal()
     {
-        isInternal = true;
+        reporter = Reporter.NONE;
     }
 
     boolean isInternal()
     {
-        return isInternal;
+        return reporter == Reporter.NONE;
     }
 
     boolean affectsHealth()
     {
-        return affectsHealth && !isInternal;
+        return reporter == Reporter.NODE;
     }
 
     /** Sets the thread-safe condition under which a slow listener delays others or loses messages. */
