@@ -86,19 +86,30 @@ public final class ComponentFixture
     /** Appends a record with one message. Returns false if the log is full. */
     public boolean append(final Origin origin, final long sequence, final int payloadLength, final int flags)
     {
-        final int length = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH +
-            BatchFlyweight.ENTRY_HEADER_LENGTH + payloadLength;
-        final int offset = node.store.claim(length, 1);
+        return append(origin, sequence, 1, payloadLength, flags);
+    }
+
+    /** Appends a batch of equally long messages, and returns false if the log is full. */
+    public boolean append(
+        final Origin origin, final long sequence, final int count, final int payloadLength, final int flags)
+    {
+        final int entryLength = BatchFlyweight.ENTRY_HEADER_LENGTH + payloadLength;
+        final int length = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + count * entryLength;
+        final int offset = node.store.claim(length, count);
         if (offset == MessageLog.FULL)
         {
             return false;
         }
         final MessageLog log = node.store.log();
         final int batch = offset + RecordDescriptor.BODY_OFFSET;
-        BatchFlyweight.putHeader(log.buffer(), batch, origin.wireId(), sequence, 0, 1, 1);
-        BatchFlyweight.entryLength(log.buffer(), batch + BatchFlyweight.HEADER_LENGTH, payloadLength);
+        BatchFlyweight.putHeader(log.buffer(), batch, origin.wireId(), sequence, 0, 1, count);
+        for (int i = 0; i < count; i++)
+        {
+            final int entry = batch + BatchFlyweight.HEADER_LENGTH + i * entryLength;
+            BatchFlyweight.entryLength(log.buffer(), entry, payloadLength);
+        }
         log.append(offset, length, RecordDescriptor.BATCH, flags, origin.index(), (int)(nowNs() / MS_NS));
-        node.store.onAppended(origin, offset, sequence, 1);
+        node.store.onAppended(origin, offset, sequence, count);
         return true;
     }
 

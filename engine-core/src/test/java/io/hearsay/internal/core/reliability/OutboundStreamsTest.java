@@ -65,6 +65,20 @@ class OutboundStreamsTest
     }
 
     @Test
+    void shouldAwaitMemberThatHasPartOfBatch()
+    {
+        final Peer complete = fixture.addPeer(3);
+        final Peer partial = fixture.addPeer(4);
+        publish(broadcast.origin(), 3, 0);
+
+        ack(complete, 3, 0);
+        ack(partial, 2, 0);
+
+        assertOutcomes(0, 0);
+        assertSame(partial, broadcast.awaitedMember());
+    }
+
+    @Test
     void shouldNotConfirmSkippedMessages()
     {
         final Peer member = fixture.addPeer(3);
@@ -364,8 +378,13 @@ class OutboundStreamsTest
 
     private void publish(final Origin origin, final int flags)
     {
+        publish(origin, 1, flags);
+    }
+
+    private void publish(final Origin origin, final int count, final int flags)
+    {
         final OutboundStream stream = streams.of(origin);
-        assertTrue(fixture.append(origin, origin.window.highest() + 1, LENGTH, RecordDescriptor.LOCAL | flags));
+        assertTrue(fixture.append(origin, origin.window.highest() + 1, count, LENGTH, RecordDescriptor.LOCAL | flags));
         if (flags != RecordDescriptor.BEST_EFFORT)
         {
             stream.onReliablePublished();
