@@ -86,7 +86,8 @@ public interface Codec<T>
      * A value is read back equal, or encoding it throws an exception that names the field. For example, the codec
      * refuses a value whose private field Jackson would skip, a subclass without a type ID, and a record in a position
      * of the type <code>Object</code>. Transient fields, and fields that an annotation ignores, are exempt. A value
-     * must not be modified while it is encoded.
+     * must not be modified while it is encoded. If a constructor or setter might change its argument, the codec decodes
+     * and compares each value of that class, which takes several times as long as encoding an ordinary record or bean.
      * <p>
      * A rolling upgrade can add and remove fields at any depth. Unknown properties are ignored. A missing property is
      * null, zero or false in a record, and keeps its initial value in a bean. Decoding fails if an object has only

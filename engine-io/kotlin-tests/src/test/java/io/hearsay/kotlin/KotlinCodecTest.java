@@ -1,5 +1,6 @@
 package io.hearsay.kotlin;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
@@ -11,6 +12,7 @@ import io.hearsay.internal.codec.JsonCodecs;
 import io.hearsay.internal.codec.JsonMapping;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -85,6 +87,39 @@ class KotlinCodecTest
         final String message = assertThrows(Exception.class, () -> meters.encode(meter)).getMessage();
         assertTrue(message.startsWith("The field count "), message);
         assertThrows(IllegalArgumentException.class, () -> JsonCodecs.createVerifying(Command.class, mapper));
+    }
+
+    @ParameterizedTest
+    @MethodSource("defaultMappers")
+    @ResourceLock("Probe.count")
+    void shouldDecodeOnlyTheFirstValueOfADataClass(final Object mapper) throws Exception
+    {
+        final Codec<Account> codec = JsonCodecs.createVerifying(Account.class, mapper);
+        final Account account = new Account(new Flag("dark", true), List.of("a"), null, new Probe());
+        final int count = Probe.count.get();
+
+        codec.encode(account);
+        codec.encode(account);
+        assertEquals(count + 1, Probe.count.get());
+    }
+
+    @ParameterizedTest
+    @MethodSource("defaultMappers")
+    void shouldRefuseValueThatWouldChangeEvenAfterAnotherHasPassed(final Object mapper) throws Exception
+    {
+        final Codec<Volume> volumes = JsonCodecs.createVerifying(Volume.class, mapper);
+        volumes.encode(new Volume(0));
+        assertThrows(IOException.class, () -> volumes.encode(new Volume(8)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("defaultMappers")
+    void shouldRefuseComparatorInsideAKotlinMap(final Object mapper) throws Exception
+    {
+        final Codec<Map<String, Integer>> maps =
+            JsonCodecs.createVerifying(new GenericType<Map<String, Integer>>() {}.type(), mapper);
+        maps.encode(SettingsKt.unsortedKeys());
+        assertThrows(IOException.class, () -> maps.encode(SettingsKt.sortedKeys()));
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@ package io.hearsay.kotlin
 
 import io.hearsay.Codec
 import io.hearsay.GenericType
+import java.util.concurrent.atomic.AtomicInteger
 
 /** Without the Kotlin module, Jackson decodes every value of this class to the defaults. */
 data class Settings(val isEnabled: Boolean = false, val percent: Int = 0)
@@ -25,6 +26,30 @@ class Meter(val name: String) {
 
     fun hit() = ++count
 }
+
+/** Counts its instances, and thus the times that its owner is decoded. */
+class Probe {
+    init {
+        count.incrementAndGet()
+    }
+
+    companion object {
+        @JvmField
+        val count = AtomicInteger()
+    }
+}
+
+data class Account(val flag: Flag, val tags: List<String> = emptyList(), val note: String? = null, val probe: Probe) {
+    var owner: String = "nobody"
+}
+
+class Volume(level: Int) {
+    val level = level / 2
+}
+
+fun unsortedKeys(): Map<String, Int> = hashMapOf("a" to 1).withDefault { 0 }
+
+fun sortedKeys(): Map<String, Int> = sortedMapOf(String.CASE_INSENSITIVE_ORDER, "a" to 1).withDefault { 0 }
 
 sealed interface Command
 

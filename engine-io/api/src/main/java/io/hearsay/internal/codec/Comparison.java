@@ -211,7 +211,7 @@ final class Comparison
 
     private @Nullable Difference compareElements(final Object value, final Object copy, final Annotations owner)
     {
-        if (!Objects.equals(SortedContainers.comparatorOf(value), SortedContainers.comparatorOf(copy)))
+        if (!SortedContainers.comparatorsOf(value).equals(SortedContainers.comparatorsOf(copy)))
         {
             return REORDERED;
         }

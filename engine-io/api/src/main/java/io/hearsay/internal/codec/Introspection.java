@@ -1,6 +1,7 @@
 package io.hearsay.internal.codec;
 
 import java.lang.annotation.Annotation;
+import java.lang.reflect.Member;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Set;
@@ -39,6 +40,8 @@ interface Introspection
      * @param isRead       whether a setter, field or creator receives the property.
      * @param type         the class with which the property is both written and read, or null if there is no such
      *                     class or the property has a custom serializer or deserializer.
+     * @param mutator      receives the decoded value, or is null if the property is not read or Jackson also passes
+     *                     values to the class in another way, such as a builder or <code>&#64;JsonAnySetter</code>.
      */
     record Property(
         String name,
@@ -46,7 +49,13 @@ interface Introspection
         Annotations annotations,
         Codec.@Nullable Conversion<Object, Object> getter,
         boolean isRead,
-        @Nullable Class<?> type)
+        @Nullable Class<?> type,
+        @Nullable Mutator mutator)
+    {
+    }
+
+    /** A field, a setter, or a parameter of a creator. The index is zero for a field or a setter. */
+    record Mutator(Member member, int parameterIndex)
     {
     }
 

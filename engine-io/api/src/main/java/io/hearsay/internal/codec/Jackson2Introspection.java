@@ -19,7 +19,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.annotation.JsonValueInstantiator;
 import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
+import com.fasterxml.jackson.databind.deser.BeanDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
@@ -27,6 +29,7 @@ import com.fasterxml.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
 import com.fasterxml.jackson.databind.deser.std.ContainerDeserializerBase;
 import com.fasterxml.jackson.databind.deser.std.ReferenceTypeDeserializer;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
@@ -62,12 +65,13 @@ final class Jackson2Introspection implements Introspection
             final JavaType javaType = mapper.constructType(type);
             final JsonDeserializer<?> deserializer = findDeserializer(javaType, null);
             final BeanDescription bean = mapper.getDeserializationConfig().introspect(javaType);
+            final boolean isDirect = isDirect(bean, deserializer);
             final List<Property> properties = new ArrayList<>();
             for (final BeanPropertyDefinition each : bean.findProperties())
             {
                 if (each.getPrimaryMember() != null)
                 {
-                    properties.add(describe(each, writers.get(each.getName()), deserializer));
+                    properties.add(describe(each, writers.get(each.getName()), deserializer, isDirect));
                 }
             }
             return new Bean(bean.getClassAnnotations()::get, bean.getIgnoredPropertyNames(), properties);
@@ -79,10 +83,20 @@ final class Jackson2Introspection implements Introspection
         }
     }
 
+    /** Returns true if values reach an object only through the mutators of their properties. */
+    private static boolean isDirect(final BeanDescription bean, final JsonDeserializer<?> deserializer)
+    {
+        return deserializer instanceof BeanDeserializer standard &&
+            !standard.getValueInstantiator().canCreateUsingDelegate() &&
+            !bean.getClassAnnotations().has(JsonValueInstantiator.class) &&
+            bean.findAnySetterAccessor() == null && bean.findAnyGetter() == null;
+    }
+
     private static Property describe(
         final BeanPropertyDefinition definition,
         final @Nullable BeanPropertyWriter writer,
-        final JsonDeserializer<?> deserializer)
+        final JsonDeserializer<?> deserializer,
+        final boolean isDirect)
     {
         final AnnotatedMember member = definition.getPrimaryMember();
         final SettableBeanProperty reader = deserializer instanceof BeanDeserializerBase bean ?
@@ -94,8 +108,11 @@ final class Jackson2Introspection implements Introspection
         {
             type = reader.getType().getRawClass();
         }
+        final AnnotatedMember target = isDirect && reader != null ? reader.getMember() : null;
+        final int index = target instanceof AnnotatedParameter parameter ? parameter.getIndex() : 0;
+        final Mutator mutator = target == null ? null : new Mutator(target.getMember(), index);
         return new Property(definition.getName(), definition.getInternalName(), member::getAnnotation,
-            writer == null ? null : writer::get, reader != null, type);
+            writer == null ? null : writer::get, reader != null, type, mutator);
     }
 
     @Override

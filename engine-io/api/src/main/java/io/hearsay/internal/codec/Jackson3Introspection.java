@@ -25,13 +25,16 @@ import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.annotation.JsonValueInstantiator;
 import tools.jackson.databind.deser.AbstractDeserializer;
 import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.bean.BeanDeserializer;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
 import tools.jackson.databind.deser.std.ContainerDeserializerBase;
 import tools.jackson.databind.deser.std.ReferenceTypeDeserializer;
 import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.AnnotatedParameter;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.bean.BeanSerializerBase;
@@ -65,12 +68,13 @@ final class Jackson3Introspection implements Introspection
             final JavaType javaType = mapper.constructType(type);
             final ValueDeserializer<?> deserializer = findDeserializer(javaType, null);
             final BeanDescription bean = readContext().introspectBeanDescription(javaType);
+            final boolean isDirect = isDirect(bean, deserializer);
             final List<Property> properties = new ArrayList<>();
             for (final BeanPropertyDefinition each : bean.findProperties())
             {
                 if (each.getPrimaryMember() != null)
                 {
-                    properties.add(describe(each, writers.get(each.getName()), deserializer));
+                    properties.add(describe(each, writers.get(each.getName()), deserializer, isDirect));
                 }
             }
             return new Bean(bean.getClassAnnotations()::get, bean.getIgnoredPropertyNames(), properties);
@@ -82,10 +86,20 @@ final class Jackson3Introspection implements Introspection
         }
     }
 
+    /** Returns true if values reach an object only through the mutators of their properties. */
+    private static boolean isDirect(final BeanDescription bean, final ValueDeserializer<?> deserializer)
+    {
+        return deserializer instanceof BeanDeserializer standard &&
+            !standard.getValueInstantiator().canCreateUsingDelegate() &&
+            !bean.getClassAnnotations().has(JsonValueInstantiator.class) &&
+            bean.findAnySetterAccessor() == null && bean.findAnyGetter() == null;
+    }
+
     private static Property describe(
         final BeanPropertyDefinition definition,
         final @Nullable BeanPropertyWriter writer,
-        final ValueDeserializer<?> deserializer)
+        final ValueDeserializer<?> deserializer,
+        final boolean isDirect)
     {
         final AnnotatedMember member = definition.getPrimaryMember();
         final SettableBeanProperty reader = deserializer instanceof BeanDeserializerBase bean ?
@@ -97,8 +111,11 @@ final class Jackson3Introspection implements Introspection
         {
             type = reader.getType().getRawClass();
         }
+        final AnnotatedMember target = isDirect && reader != null ? reader.getMember() : null;
+        final int index = target instanceof AnnotatedParameter parameter ? parameter.getIndex() : 0;
+        final Mutator mutator = target == null ? null : new Mutator(target.getMember(), index);
         return new Property(definition.getName(), definition.getInternalName(), member::getAnnotation,
-            writer == null ? null : writer::get, reader != null, type);
+            writer == null ? null : writer::get, reader != null, type, mutator);
     }
 
     @Override

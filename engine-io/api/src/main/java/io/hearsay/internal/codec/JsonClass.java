@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JacksonInject;
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonFilter;
 import com.fasterxml.jackson.annotation.JsonFormat;
@@ -41,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * @param fields           the fields that must survive, which excludes transient and ignored fields and those that
  *                         are inherited from the JDK.
  * @param isPlain          whether Jackson copies each field through a property of the same type, without a custom
- *                         format. An instance then survives if the values of its fields do.
+ *                         format, and the {@link Assignments} change nothing. An instance then survives if the values
+ *                         of its fields do.
  * @param overridesEquals  whether the class has an <code>equals</code> method other than that of <code>Object</code>.
  * @param usesEquals       whether instances are compared with <code>equals</code>, because their fields are internal.
  * @param hasInternalState whether the class has state that only its JSON reveals, unless it uses <code>equals</code>.
@@ -154,7 +156,8 @@ record JsonClass(
             bean != null && !hasInternalState && fields.stream().allMatch(field -> field.getter() != null);
         final boolean isPlain = bean != null && isTransparent && !isCustomized(bean.annotations()) &&
             fields.stream().allMatch(JsonField::isPlain) &&
-            unmatched.values().stream().noneMatch(property -> property.getter() != null && property.isRead());
+            bean.properties().stream().filter(JsonClass::mayBeDecoded).count() == fields.size() &&
+            Assignments.areUnchanged(type, fields);
         return new JsonClass(List.copyOf(fields), isPlain, hasEquals, !isTransparent && hasEquals, hasInternalState);
     }
 
@@ -176,6 +179,12 @@ record JsonClass(
         return included != null && !List.of(included.value()).contains(name);
     }
 
+    /** Returns true if the JSON of a value can reach a property's setter, which could then change any field. */
+    private static boolean mayBeDecoded(final Property property)
+    {
+        return property.isRead() && (property.getter() != null || property.annotations().get(JsonAlias.class) != null);
+    }
+
     private static boolean isJsonTree(final Class<?> type)
     {
         return type.getPackageName().endsWith(".jackson.databind.node");
@@ -188,7 +197,7 @@ record JsonClass(
             method.getDeclaringClass() != Object.class);
     }
 
-    private static Stream<Field> instanceFields(final @Nullable Class<?> type)
+    static Stream<Field> instanceFields(final @Nullable Class<?> type)
     {
         return Stream.<Class<?>>iterate(type, each -> each != null, Class::getSuperclass)
             .flatMap(each -> Arrays.stream(each.getDeclaredFields()))

@@ -166,7 +166,7 @@ final class VerifiedShapes
         {
             final Object kind = kindOf(value);
             // The survival of a container with a comparator does not imply that of one without.
-            if (kind == null || depth > MAX_DEPTH || (isAdding && SortedContainers.comparatorOf(value) != null))
+            if (kind == null || depth > MAX_DEPTH || (isAdding && SortedContainers.hasComparator(value)))
             {
                 return false;
             }
@@ -216,7 +216,7 @@ final class VerifiedShapes
                     return container;
                 }
                 return (value, depth, isAdding) ->
-                    SortedContainers.comparatorOf(value) == null && container.visit(value, depth, isAdding);
+                    !SortedContainers.hasComparator(value) && container.visit(value, depth, isAdding);
             }
 
             final JsonClass jsonClass = classes.apply(type);

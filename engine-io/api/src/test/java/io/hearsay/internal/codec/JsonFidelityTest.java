@@ -4,6 +4,7 @@ import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.sql.Timestamp;
+import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
@@ -41,6 +43,9 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
+import com.google.common.collect.ForwardingMap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import io.hearsay.Codec;
 import io.hearsay.GenericType;
 import org.junit.jupiter.api.Test;
@@ -179,6 +184,34 @@ class JsonFidelityTest
         public void setCopied(final SortedMap<String, String> headers)
         {
             copied.putAll(headers);
+        }
+    }
+
+    /** Hides its map from both <code>instanceof</code> and the spliterator of its keys. */
+    static final class Attributes extends AbstractMap<String, String>
+    {
+        private final Map<String, String> entries;
+
+        Attributes()
+        {
+            this(new TreeMap<>(String.CASE_INSENSITIVE_ORDER));
+        }
+
+        Attributes(final Map<String, String> entries)
+        {
+            this.entries = entries;
+        }
+
+        @Override
+        public String put(final String key, final String value)
+        {
+            return entries.put(key, value);
+        }
+
+        @Override
+        public Set<Entry<String, String>> entrySet()
+        {
+            return entries.entrySet();
         }
     }
 
@@ -549,6 +582,44 @@ class JsonFidelityTest
         sets.encode(new Box<>(Collections.unmodifiableSet(new TreeSet<>())));
         sets.encode(new Box<>(Collections.singleton("Host")));
         assertRefused(sets, new Box<>(Collections.unmodifiableSet(headers.keySet())), "content", "comparator");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldRefuseComparatorInsideAMapOfTheApplication(final JacksonVersion version) throws Exception
+    {
+        final Codec<Box<Map<String, String>>> maps = version.codec(new GenericType<>() {});
+        maps.encode(new Box<>(new Attributes(new TreeMap<>())));
+        assertRefused(maps, new Box<>(new Attributes()), "content", "comparator");
+        assertRefused(maps, new Box<>(new Attributes(new Attributes())), "content", "comparator");
+
+        final Codec<Attributes> exact = version.codec(Attributes.class);
+        final Attributes attributes = new Attributes();
+        attributes.put("Host", "a");
+        assertEquals("a", copy(exact, attributes).entries.get("HOST"));
+        assertRefused(exact, new Attributes(new TreeMap<>(Comparator.reverseOrder())), "comparator");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldRefuseComparatorInsideAContainerOfALibrary(final JacksonVersion version) throws Exception
+    {
+        final Codec<Box<Set<String>>> sets = version.codec(new GenericType<>() {});
+        final Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        sets.encode(new Box<>(Sets.union(new TreeSet<>(Set.of("a")), ImmutableSet.of("b"))));
+        assertRefused(sets, new Box<>(Sets.union(names, Set.of("b"))), "content", "comparator");
+
+        final Codec<Box<Map<String, String>>> maps = version.codec(new GenericType<>() {});
+        final Supplier<Map<String, String>> headers = () -> new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        final Map<String, String> forwarding = new ForwardingMap<>()
+        {
+            @Override
+            protected Map<String, String> delegate()
+            {
+                return headers.get();
+            }
+        };
+        assertRefused(maps, new Box<>(forwarding), "content", "comparator");
     }
 
     @ParameterizedTest
