@@ -149,8 +149,9 @@ public interface Table<V>
 
     /**
      * Withdraws this node's {@linkplain #putEphemeral ephemeral value} for a key, as closing the node would. If the key
-     * has another owner, that owner's value remains or returns after a moment. The call has no effect if this node has
-     * no such value. A node has one value per key, however often it has put one.
+     * has another owner, the key stays present, and has that owner's value once the engine has applied the
+     * withdrawal. The call has no effect if this node has no such value. A node has one value per key, however often it
+     * has put one.
      * <p>
      * If the engine does not accept the withdrawal in time, the future fails with a {@link NotConfirmedException}. An
      * attached node that has lost its engine then no longer restores the value.

@@ -115,9 +115,9 @@ public interface SharedTable
 
     /**
      * Withdraws this client's {@linkplain #putEphemeral ephemeral value} for a key asynchronously, as closing the
-     * client would. If the key has another owner, that owner's value remains or returns after a moment. The call has no
-     * effect if this client has no such value. Even if the call fails, the client does not restore the value when it
-     * reattaches.
+     * client would. If the key has another owner, the key stays present, and has that owner's value once the engine has
+     * applied the withdrawal. The call has no effect if this client has no such value. Even if the call fails, the
+     * client does not restore the value when it reattaches.
      *
      * @param key the buffer that contains the key.
      * @param keyOffset the offset of the key in its buffer, in bytes.

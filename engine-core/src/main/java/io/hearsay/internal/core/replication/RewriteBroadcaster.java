@@ -34,6 +34,11 @@ public final class RewriteBroadcaster implements EntryHandler
         }
     }
 
+    public boolean isEmpty()
+    {
+        return outbox.isEmpty();
+    }
+
     /** Publishes the queued entries. Returns false if some have to wait. */
     public boolean flush()
     {

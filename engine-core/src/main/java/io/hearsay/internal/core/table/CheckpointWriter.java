@@ -1,6 +1,5 @@
 package io.hearsay.internal.core.table;
 
-import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.spi.TableArchive;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -39,6 +38,7 @@ public final class CheckpointWriter
     private static final long CLOCK_TOLERANCE_US = 1_000_000;
 
     private final TableReplica replica;
+    private final StagedEntry staged;
     private final TableArchive archive;
     private final TableClock clock;
     private final TableIndex index;
@@ -60,6 +60,7 @@ public final class CheckpointWriter
         clock = replica.clock();
         index = replica.store().index();
         memory = replica.memory();
+        staged = new StagedEntry(replica.budget());
     }
 
     /** Returns true while a checkpoint is in progress. */
@@ -165,9 +166,8 @@ public final class CheckpointWriter
         boolean isCopied = record == TableRecord.NONE || archive.isHalfEmpty();
         for (; isCopied && record != TableRecord.NONE; record = TableRecord.next(memory, record))
         {
-            final int length = TableRecord.entryLength(memory, record);
-            replica.budget().spend(WorkBudget.copyCost(length));
-            isCopied = archive.append(ENTRY, memory, TableRecord.entry(record), length);
+            staged.copyReplicated(memory, record);
+            isCopied = archive.append(ENTRY, staged.buffer(), StagedEntry.ENTRY, staged.length());
         }
         return isCopied;
     }

@@ -133,7 +133,7 @@ public final class DifferenceScan
     {
         final int entry = TableRecord.entry(record);
         final long digest = TableRecord.digest(memory, record);
-        final boolean isTombstone = EntryFlyweight.isRemoved(memory, entry);
+        final boolean isTombstone = EntryFlyweight.isRemoved(memory, entry) || EntryFlyweight.isStandIn(memory, entry);
         // A value that is newer than the local summary is not in the bucket digests. It must be sent, because the
         // requester would otherwise delete the value that it has replaced.
         if (isTombstone ? isPrivate(entry) : !local.differsAt(digest, remote) && log.positionOf(record) < startPosition)
@@ -143,7 +143,7 @@ public final class DifferenceScan
 
         if (!remote.covers(EntryFlyweight.writer(memory, entry), EntryFlyweight.counter(memory, entry)))
         {
-            staged.copyRecord(memory, record);
+            staged.copyReplicated(memory, record);
             staged.shiftExpiry(replica.clock().wallUs() - replica.clock().nowUs());
             output.onEntry(staged.buffer(), StagedEntry.ENTRY, staged.length());
         }
@@ -169,6 +169,6 @@ public final class DifferenceScan
         {
             return true;
         }
-        return counter <= state.evictedCounter() && !EntryFlyweight.isWithdrawn(memory, entry);
+        return counter <= state.evictedCounter() && !EntryFlyweight.hasFlag(memory, entry, EntryFlyweight.WITHDRAWN);
     }
 }

@@ -1,13 +1,18 @@
 package io.hearsay.internal.core.table;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
 import io.hearsay.internal.core.table.EntryOwners.Owner;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Keeps the ephemeral entries of local clients while those of other clients or members replace them, so that this node
- * can write them again when the other owner has gone. An entry is kept for as long as its key
+ * Keeps ephemeral entries while those of other clients or members replace them, so that they can take over when the
+ * other owner has gone. An entry is kept for as long as its key
  * {@linkplain EntryFlyweight#keepsOwners keeps its owners}, and counts toward the capacity like a stored value.
  */
 final class DisplacedEntries
@@ -22,6 +27,7 @@ final class DisplacedEntries
     private final Int2ObjectHashMap<Entry> chains = new Int2ObjectHashMap<>();
     private final UnsafeBuffer view = new UnsafeBuffer();
     private final long seed;
+    private final Consumer<Entry> onChange;
     private long length;
 
     /** An entry, and the earliest table time at which it may be written again. */
@@ -30,6 +36,10 @@ final class DisplacedEntries
         final Owner owner;
         final byte[] bytes;
         final long dueUs;
+
+        /** The table time until which the entry keeps a vacant key visible; see {@link RemainingOwners}. */
+        long holdEndUs = Long.MAX_VALUE;
+        boolean isQueued;
         private Entry next;
 
         private Entry(final Owner owner, final byte[] bytes, final long dueUs)
@@ -40,8 +50,10 @@ final class DisplacedEntries
         }
     }
 
-    DisplacedEntries(final long seed)
+    /** Creates an empty set, which passes each entry that is added or removed to a consumer. */
+    DisplacedEntries(final long seed, final Consumer<Entry> onChange)
     {
+        this.onChange = onChange;
         this.seed = seed;
     }
 
@@ -59,6 +71,7 @@ final class DisplacedEntries
         buffer.getBytes(entry, added.bytes);
         added.next = chains.put(EntryFlyweight.keyHash(buffer, entry, seed), added);
         length += TableRecord.footprint(entryLength);
+        onChange.accept(added);
     }
 
     /** Discards a key's entries that belong to the given owner, which may be null, or to a client that has ended. */
@@ -82,10 +95,39 @@ final class DisplacedEntries
         }
     }
 
+    void removeIf(final Predicate<Entry> condition)
+    {
+        final List<Entry> all = new ArrayList<>();
+        forEach(all::add);
+        all.stream().filter(condition).forEach(each -> unlink(each, view(each), 0));
+    }
+
+    void forEach(final Consumer<Entry> action)
+    {
+        for (final Entry first : chains.values())
+        {
+            for (Entry each = first; each != null; each = each.next)
+            {
+                action.accept(each);
+            }
+        }
+    }
+
     /** Returns the most recently displaced entry with the same key as another entry, or null. */
     Entry find(final DirectBuffer buffer, final int entry)
     {
-        Entry each = chainOf(buffer, entry);
+        return findFrom(chainOf(buffer, entry), buffer, entry);
+    }
+
+    /** Continues {@link #find(DirectBuffer, int)} after one of its results, which may have been unlinked. */
+    Entry next(final Entry previous, final DirectBuffer buffer, final int entry)
+    {
+        return findFrom(previous.next, buffer, entry);
+    }
+
+    private Entry findFrom(final Entry first, final DirectBuffer buffer, final int entry)
+    {
+        Entry each = first;
         while (each != null && !hasKey(each, buffer, entry))
         {
             each = each.next;
@@ -121,7 +163,8 @@ final class DisplacedEntries
         return EntryFlyweight.isSameKey(view(candidate), 0, buffer, entry);
     }
 
-    private void unlink(final Entry removed, final DirectBuffer buffer, final int entry)
+    /** Discards an entry, given any entry with its key. */
+    void unlink(final Entry removed, final DirectBuffer buffer, final int entry)
     {
         final int hash = EntryFlyweight.keyHash(buffer, entry, seed);
         Entry previous = chains.get(hash);
@@ -142,5 +185,6 @@ final class DisplacedEntries
             chains.remove(hash);
         }
         length -= TableRecord.footprint(removed.bytes.length);
+        onChange.accept(removed);
     }
 }

@@ -56,7 +56,8 @@ public final class EarlyWrites
         final int record = replica.store().find(buffer, entry);
         final int own = TableRecord.entry(record);
         final boolean isLosing = record != TableRecord.NONE &&
-            EntryFlyweight.writer(memory, own) == localId.getAsLong() && !EntryFlyweight.isWithdrawn(memory, own) &&
+            EntryFlyweight.writer(memory, own) == localId.getAsLong() &&
+            !EntryFlyweight.hasFlag(memory, own, EntryFlyweight.WITHDRAWN) &&
             EntryFlyweight.isNewer(buffer, entry, memory, own);
         if (isLosing && isEarlier(buffer, entry, EntryFlyweight.version(memory, own)))
         {

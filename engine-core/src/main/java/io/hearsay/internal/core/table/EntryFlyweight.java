@@ -52,7 +52,10 @@ public final class EntryFlyweight
     /** Flag of a tombstone: the value has expired. */
     public static final int EXPIRED = 0x02;
 
-    /** Flag of a tombstone: the owner of an ephemeral value has withdrawn it or has ended. Other owners remain. */
+    /**
+     * Flag of a tombstone: the owner of an ephemeral value has withdrawn it or has ended. Other owners remain. A value
+     * with this flag is a {@linkplain #isStandIn stand-in}.
+     */
     public static final int WITHDRAWN = 0x04;
 
     /** Flag of a tombstone: the key may have a newer value, for which this node has no space. */
@@ -66,6 +69,8 @@ public final class EntryFlyweight
 
     /** The bound on received durations, which ensures that adding them to a time cannot overflow. */
     static final long MAX_DURATION_US = 1L << 60;
+
+    static final int STAND_IN = EPHEMERAL | WITHDRAWN;
 
     private static final int UNKNOWN_CRITICAL_FLAGS = 0xC0;
 
@@ -188,6 +193,22 @@ public final class EntryFlyweight
         return isRemoved(buffer, offset) && hasFlag(buffer, offset, WITHDRAWN);
     }
 
+    /**
+     * Returns true for a <em>stand-in</em>, which shows the value of a remaining owner in the place of a withdrawal. It
+     * has the version and dot of that tombstone, and the owner's ID before the value. It exists only in table memory.
+     */
+    static boolean isStandIn(final DirectBuffer buffer, final int offset)
+    {
+        return (buffer.getByte(offset + FLAGS_OFFSET) & STAND_IN) == STAND_IN;
+    }
+
+    /** Returns the ID of the node whose value or removal a valid entry shows to the application. */
+    public static long author(final DirectBuffer buffer, final int offset)
+    {
+        return isStandIn(buffer, offset) ?
+            buffer.getLong(offset + valueOffset(buffer, offset) - Long.BYTES, BIG_ENDIAN) : writer(buffer, offset);
+    }
+
     /** Returns true if the owners of earlier ephemeral values remain owners of the key after this entry. */
     public static boolean keepsOwners(final DirectBuffer buffer, final int offset)
     {
@@ -235,7 +256,8 @@ public final class EntryFlyweight
     /** Returns the offset of the value from the start of the entry. */
     public static int valueOffset(final DirectBuffer buffer, final int offset)
     {
-        return keyEnd(buffer, offset) + (hasExpiry(buffer, offset) ? Long.BYTES : 0);
+        return keyEnd(buffer, offset) + (hasExpiry(buffer, offset) ? Long.BYTES : 0) +
+            (isStandIn(buffer, offset) ? Long.BYTES : 0);
     }
 
     /** Orders entries by version, writer and counter. If these are equal, a tombstone is newer than a value. */

@@ -70,10 +70,14 @@ final class EntryLifetimes
         }
         if (EntryFlyweight.isEphemeral(memory, entry))
         {
-            final boolean isVisible = !TableRecord.isHidden(memory, record);
-            if (!writer.hasEphemeralValues() && (isVisible != writer.isPresent() || writer.absentSinceUs() == 0))
+            if (!writer.hasEphemeralValues())
             {
-                writer.presence(isVisible, clock.nowUs());
+                // The value of an absent writer is visible while its key waits for a remaining owner.
+                final boolean isPresent = !TableRecord.isHidden(memory, record) && isAlive(writer.id());
+                if (isPresent != writer.isPresent() || writer.absentSinceUs() == 0)
+                {
+                    writer.presence(isPresent, clock.nowUs());
+                }
             }
             hasEphemeralValues = true;
             // The record may be a relocated copy of one that was awaiting review.

@@ -179,6 +179,10 @@ public final class Reconciliation
         else if (cursor == TableIndex.END && !hasRejected)
         {
             final long digest = replica.vector().digest();
+            if (replica.isComplete())
+            {
+                replica.remainingOwners().dropSuperseded(replica.vector(), remote);
+            }
             replica.vector().merge(remote, receivedUs);
             if (replica.vector().digest() != digest)
             {
@@ -204,7 +208,7 @@ public final class Reconciliation
     {
         final int entry = TableRecord.entry(record);
         if (replica.isMarked(record) || EntryFlyweight.isRemoved(memory, entry) ||
-            !local.differsAt(TableRecord.digest(memory, record), remote))
+            EntryFlyweight.isStandIn(memory, entry) || !local.differsAt(TableRecord.digest(memory, record), remote))
         {
             return false;
         }

@@ -72,12 +72,40 @@ final class StagedEntry
         budget.spend(WorkBudget.copyCost(length));
     }
 
+    /** Works like {@link #copyRecord}, but copies the tombstone that a stand-in represents. */
+    void copyReplicated(final DirectBuffer memory, final int record)
+    {
+        if (EntryFlyweight.isStandIn(memory, TableRecord.entry(record)))
+        {
+            copyAsTombstone(memory, TableRecord.entry(record), EntryFlyweight.WITHDRAWN);
+        }
+        else
+        {
+            copyRecord(memory, record);
+        }
+    }
+
     /** Creates a tombstone with the key, the version and the dot of an entry. */
     void copyAsTombstone(final DirectBuffer source, final int offset, final int flags)
     {
         length = EntryFlyweight.keyEnd(source, offset);
         buffer.putBytes(ENTRY, source, offset, length);
         buffer.putByte(ENTRY + EntryFlyweight.FLAGS_OFFSET, (byte)(EntryFlyweight.REMOVED | flags));
+        computeDigest();
+    }
+
+    /** Creates a {@linkplain EntryFlyweight#isStandIn stand-in} from an ephemeral entry and a tombstone for its key. */
+    void copyAsStandIn(final byte[] entry, final DirectBuffer tombstone, final int offset)
+    {
+        buffer.putBytes(ENTRY, entry);
+        final long owner = EntryFlyweight.writer(buffer, ENTRY);
+        final int valueOffset = EntryFlyweight.valueOffset(buffer, ENTRY);
+        final int flags = ENTRY + EntryFlyweight.FLAGS_OFFSET;
+        length = entry.length + Long.BYTES;
+        buffer.putBytes(ENTRY, tombstone, offset, EntryFlyweight.FLAGS_OFFSET);
+        buffer.putByte(flags, (byte)(buffer.getByte(flags) | EntryFlyweight.STAND_IN));
+        buffer.putLong(ENTRY + valueOffset, owner, BIG_ENDIAN);
+        buffer.putBytes(ENTRY + valueOffset + Long.BYTES, entry, valueOffset, entry.length - valueOffset);
         computeDigest();
     }
 

@@ -23,6 +23,7 @@ public final class TableMaintenance
     private static final long MAX_ABSENCE_US = 3_600_000_000L;
     private static final long MAX_ABSENCE_WHEN_FULL_US = 30_000_000;
     private static final long IDLE = -1;
+    private static final int MAX_CLAIMS_LENGTH = 16 * 1024;
     private static final int REVIEW_COST = 2 * WorkBudget.RECORD;
 
     private final TableReplica replica;
@@ -54,7 +55,8 @@ public final class TableMaintenance
      *
      * @param localId returns this node's current ID.
      * @param isLive returns true if the failure detector considers a peer live.
-     * @param rewrites receives each ephemeral entry that this node has written again or withdrawn, for broadcasting.
+     * @param rewrites receives each ephemeral entry that this node has written again, withdrawn or claimed, for
+     *     broadcasting.
      */
     public TableMaintenance(
         final TableReplica replica, final LongSupplier localId, final LongPredicate isLive,
@@ -87,7 +89,11 @@ public final class TableMaintenance
         if (Math.abs(clock.nowUs() - tickUs) >= TICK_US)
         {
             tickUs = clock.nowUs();
-            isLivenessChanged = false;
+            if (isLivenessChanged)
+            {
+                isLivenessChanged = false;
+                replica.remainingOwners().onLivenessChanged();
+            }
             onTick();
         }
 
@@ -108,6 +114,21 @@ public final class TableMaintenance
             }
         }
         return hasReviewed || isReviewing() ? 1 : 0;
+    }
+
+    /** Returns true if the other nodes have yet to learn of a change to this node's displaced entries. */
+    public boolean hasClaims()
+    {
+        return replica.remainingOwners().hasUnannounced();
+    }
+
+    /** Passes some of the claims to the handler of the rewrites, which must have nothing queued. */
+    public void announceClaims()
+    {
+        for (int length = 0; hasClaims() && length < MAX_CLAIMS_LENGTH && budget.hasRemaining();)
+        {
+            length += replica.announceNext(currentId, rewrites);
+        }
     }
 
     /** Returns true if a review must be continued in the next cycle. */
@@ -186,8 +207,14 @@ public final class TableMaintenance
         final boolean isEvicted = isEphemeral && EntryFlyweight.counter(memory, entry) <= writer.evictedCounter();
         final boolean isOrphan = replica.owners().isOrphan(record);
         final boolean isOwnerAbsent = isEphemeral && !writer.isPresent();
-        final boolean isVacant = isOrphan || isOwnerAbsent || EntryFlyweight.isWithdrawn(memory, entry);
+        final boolean isVacant =
+            isOrphan || isOwnerAbsent || EntryFlyweight.hasFlag(memory, entry, EntryFlyweight.WITHDRAWN);
         replica.displaced().remove(null, memory, entry);
+        replica.remainingOwners().onReview(memory, entry, isVacant);
+        if (isEphemeral)
+        {
+            replica.updateSharing(memory, entry);
+        }
         if (isVacant && restoreDisplaced(record, isEvicted || isOrphan))
         {
             return;
@@ -201,7 +228,12 @@ public final class TableMaintenance
         {
             isDone = replica.withdraw(record, currentId, rewrites);
         }
-        else if (isCertainlyExpired || isEvicted && !writer.isPresent())
+        else if (isVacant && isEphemeral && !TableRecord.isHidden(memory, record) &&
+            replica.remainingOwners().successor(memory, entry) != null)
+        {
+            lifetimes.schedule(record, clock.nowUs() + TICK_US);
+        }
+        else if (isCertainlyExpired || isEvicted && !writer.isPresent() || EntryFlyweight.isStandIn(memory, entry))
         {
             isDone = replica.discard(record, isExpired ? EntryFlyweight.EXPIRED : EntryFlyweight.WITHDRAWN);
         }

@@ -43,6 +43,7 @@ public final class TableReader
     private long[] sequences;
     private long lastEpoch;
     private boolean wasHidden;
+    private boolean wasShared;
 
     private enum Wanted
     {
@@ -76,7 +77,7 @@ public final class TableReader
     }
 
     /** Returns true if readers must treat the entry that the latest {@link #copyEntry} has found as absent. */
-    boolean wasHidden()
+    public boolean wasHidden()
     {
         return wasHidden;
     }
@@ -270,6 +271,7 @@ public final class TableReader
             final int length = entryLength(record);
             copy.putBytes(0, memory, length == 0 ? 0 : TableRecord.entry(record), length);
             wasHidden = length != 0 && TableRecord.isHidden(memory, record);
+            wasShared = length != 0 && (TableRecord.flags(memory, record) & TableRecord.SHARED) != 0;
             if (isUnchanged(epoch))
             {
                 if (record != TableRecord.NONE && !EntryFlyweight.isValid(copy, 0, length))
@@ -279,6 +281,12 @@ public final class TableReader
                 return record == TableRecord.NONE ? NO_VALUE : length;
             }
         }
+    }
+
+    /** Returns true if the key of the latest {@link #copyEntry} had another owner than that of its value. */
+    public boolean wasShared()
+    {
+        return wasShared;
     }
 
     /** Returns the length of a key's value, which is copied to a private buffer, or else that of its whole entry. */

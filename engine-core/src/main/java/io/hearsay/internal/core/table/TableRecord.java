@@ -40,6 +40,9 @@ final class TableRecord
     /** Flag: the record is the first in the list of its table. */
     static final int FIRST = 16;
 
+    /** Flag: the key has another owner, so the withdrawal of this value will not remove it. */
+    static final int SHARED = 32;
+
     static final int NEXT_OFFSET = Integer.BYTES;
     static final int OLDER_OFFSET = NEXT_OFFSET + Integer.BYTES;
     static final int NEWER_OFFSET = OLDER_OFFSET + Integer.BYTES;

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -423,8 +424,7 @@ class AttachedTableTest extends PollingFixture
             default -> host("service").suspend(NEVER);
         }
         await(() -> events.contains("remote=peer"), "the withdrawal");
-        events.remove("remote=OWNER_ABSENT");
-        assertChanges("earlier=sibling", "own=OWNER_ABSENT", "remote=peer");
+        assertEquals(Set.of("earlier=sibling", "own=OWNER_ABSENT", "remote=peer"), Set.copyOf(events));
         assertEquals("sibling", get(peer.endpoint("quote").requestAny("EURUSD", LONG)));
 
         close(sibling);

@@ -57,7 +57,7 @@ public final class ClientEntry implements EntryHeader
             EntryFlyweight.keyLength(buffer, entry),
             entry + valueOffset,
             length - valueOffset,
-            EntryFlyweight.writer(buffer, entry));
+            EntryFlyweight.author(buffer, entry));
     }
 
     /** Takes the header of an entry that was copied from the replica, which must still be mapped. */
@@ -94,7 +94,7 @@ public final class ClientEntry implements EntryHeader
 
     private void copyStamp(final DirectBuffer entry)
     {
-        nodeId = EntryFlyweight.writer(entry, 0);
+        nodeId = EntryFlyweight.author(entry, 0);
         writtenAtUs = EntryFlyweight.version(entry, 0);
         isEphemeral = EntryFlyweight.isEphemeral(entry, 0);
     }

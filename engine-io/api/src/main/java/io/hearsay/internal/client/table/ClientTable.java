@@ -339,23 +339,31 @@ public final class ClientTable implements SharedTable
         return position;
     }
 
-    /** Returns false if a write is a withdrawal that does not change what this client reads. */
+    /** Returns false if a write is a withdrawal that does not remove its key. */
     private boolean isVisible(final PendingWrites pendingWrites, final LastReplica replica)
     {
         if (!EntryFlyweight.isWithdrawn(entry, 0))
         {
             return true;
         }
+
+        final TableReader stored = replica == null ? access.reader() : replica.reader;
+        final long nodeId = replica == null ? access.connection().nodeId() : replica.nodeId;
+        final boolean isEphemeral =
+            stored.copyEntry(entry, pendingValue) != NO_VALUE && EntryFlyweight.isEphemeral(pendingValue, 0);
+        final boolean isOwn = isEphemeral && EntryFlyweight.writer(pendingValue, 0) == nodeId;
+        final boolean hasOtherOwner = isEphemeral && (stored.wasShared() || !isOwn && !stored.wasHidden());
+        if (hasOtherOwner && replica == null)
+        {
+            return false; // The engine will replace the value with that of a remaining owner.
+        }
         if ((replica == null ? pendingWrites : replica.writes).copyNewest(entry, pendingValue))
         {
             return EntryFlyweight.isEphemeral(pendingValue, 0);
         }
 
-        // The table shows only the node that has written a value. Another client's value is hidden for a moment.
-        final TableReader stored = replica == null ? access.reader() : replica.reader;
-        final long nodeId = replica == null ? access.connection().nodeId() : replica.nodeId;
-        return stored.copyEntry(entry, pendingValue) != NO_VALUE && EntryFlyweight.isEphemeral(pendingValue, 0) &&
-            EntryFlyweight.writer(pendingValue, 0) == nodeId;
+        // The table shows only the node that has written a value, and not which of its clients has done so.
+        return isOwn;
     }
 
     @Override

@@ -71,7 +71,7 @@ final class TableSubscription<V>
             final int valueOffset = EntryFlyweight.valueOffset(entry, 0);
             final Update update = new Update(
                 Encoding.copy(entry, valueOffset, event.length() - valueOffset), Change.Cause.PUT,
-                EntryFlyweight.writer(entry, 0), EntryFlyweight.version(entry, 0));
+                EntryFlyweight.author(entry, 0), EntryFlyweight.version(entry, 0));
             onValue(key(entry), update, event.isRestored());
         }
         else if (type == WatchEvent.Type.REMOVAL)

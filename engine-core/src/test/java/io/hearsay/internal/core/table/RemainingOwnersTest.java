@@ -1,0 +1,98 @@
+package io.hearsay.internal.core.table;
+
+import java.util.List;
+
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.table.TestReplica.SECOND_US;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+/** Tests a key whose remaining owner does not get to write its value again. */
+class RemainingOwnersTest
+{
+    private static final int LENGTH = 256 * 1024;
+    private static final String KEY = "key";
+
+    private final TestReplica first = new TestReplica(1, LENGTH);
+    private final TestReplica latest = new TestReplica(2, LENGTH);
+    private final TestReplica observer = new TestReplica(3, LENGTH);
+    private final TestReplica other = new TestReplica(4, LENGTH);
+    private final List<TestReplica> replicas = List.of(first, latest, observer, other);
+
+    @BeforeEach
+    void shareTheKey()
+    {
+        replicas.forEach(replica -> replica.livePeers.addAll(List.of(first.id, latest.id)));
+        observer.receive(first.putEphemeral(KEY, "first"));
+        run(SECOND_US);
+        final UnsafeBuffer write = latest.putEphemeral(KEY, "latest");
+        first.receive(write);
+        observer.receive(write);
+    }
+
+    @Test
+    void shouldShowTheRemainingValueForALimitedTime()
+    {
+        observer.receive(withdraw(latest));
+        run(SECOND_US);
+        run(RemainingOwners.MAX_HOLD_US - SECOND_US);
+        assertEquals("first", observer.get(KEY));
+
+        run(SECOND_US);
+        assertNull(observer.get(KEY));
+    }
+
+    @Test
+    void shouldShowTheValueOfAFailedOwnerForALimitedTimeAfterEachFailure()
+    {
+        for (int i = 0; i < 2; i++)
+        {
+            observer.livePeers.remove(latest.id);
+            run(SECOND_US);
+            assertEquals("latest", observer.get(KEY));
+            run(RemainingOwners.MAX_HOLD_US);
+            assertNull(observer.get(KEY));
+
+            observer.livePeers.add(latest.id);
+            run(SECOND_US);
+        }
+    }
+
+    @Test
+    void shouldReplicateTheWithdrawalInsteadOfTheRemainingValue()
+    {
+        observer.receive(withdraw(latest));
+        other.pull(observer);
+        assertNull(other.get(KEY));
+
+        observer.pull(other);
+        assertEquals("first", observer.get(KEY));
+
+        observer.restart(5);
+        assertNull(observer.get(KEY));
+        assertEquals(other.table.digest(), observer.table.digest());
+    }
+
+    @Test
+    void shouldNotShowAValueWhoseWithdrawalWasMissed()
+    {
+        withdraw(first);
+        observer.pull(first);
+
+        observer.receive(withdraw(latest));
+        assertNull(observer.get(KEY));
+    }
+
+    private static UnsafeBuffer withdraw(final TestReplica owner)
+    {
+        return owner.write(TestReplica.entry(KEY, "", EntryFlyweight.REMOVED | EntryFlyweight.WITHDRAWN, 0));
+    }
+
+    private void run(final long durationUs)
+    {
+        replicas.forEach(replica -> replica.run(durationUs));
+    }
+}

@@ -1,0 +1,202 @@
+package io.hearsay.system.table;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+import io.hearsay.Hearsay;
+import io.hearsay.Receipt;
+import io.hearsay.Table;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.system.fixture.SimulatedFixture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+/** Tests that an ephemeral key is visible for exactly as long as it has an owner. */
+class SharedKeyTest extends SimulatedFixture
+{
+    private static final String TABLE = "online";
+    private static final String KEY = "alice";
+
+    private final Hearsay nodeA = join("a");
+    private final Hearsay nodeB = join("b");
+    private final Table<String> a = nodeA.table(TABLE);
+    private final Table<String> b = nodeB.table(TABLE);
+    private final Table<String> observer = join("c").table(TABLE);
+    private final List<String> removals = new ArrayList<>();
+
+    private enum Departure
+    {
+        WITHDRAW, CLOSE, KILL, VANISH
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldKeepTheKeyVisibleWhenTheLatestOwnerLeaves(final Departure departure)
+    {
+        get(a.putEphemeral(KEY, "a"));
+        get(b.putEphemeral(KEY, "b"));
+        final List<Table<String>> tables = List.of(a, observer, join("late").table(TABLE));
+        watchRemovals(tables);
+
+        depart(departure, "b", nodeB);
+        assertTakenOver(tables, "a");
+    }
+
+    @Test
+    void shouldShowTheRemainingValueOnceTheWithdrawalIsConfirmed()
+    {
+        get(a.putEphemeral(KEY, "a"));
+        get(b.putEphemeral(KEY, "b"));
+        final CompletionStage<Receipt> receipt = b.withdraw(KEY);
+        assertNotNull(b.get(KEY));
+
+        get(receipt);
+        for (final Table<String> table : List.of(a, b, observer))
+        {
+            assertEquals("a", table.get(KEY));
+            assertEquals(nodeA.self().nodeId(), table.entry(KEY).nodeId());
+        }
+    }
+
+    @Test
+    void shouldKeepTheKeyVisibleWhenAValueIsWithdrawnImmediately()
+    {
+        get(a.putEphemeral(KEY, "a"));
+        watchRemovals(List.of(a, b, observer));
+
+        b.putEphemeral(KEY, "b");
+        b.withdraw(KEY);
+        assertNotNull(b.get(KEY));
+        assertTakenOver(List.of(a, b, observer), "a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepTheKeyVisibleBetweenTheClientsOfOneEngine(final boolean closes)
+    {
+        final Hearsay service = attach();
+        get(a.putEphemeral(KEY, "a"));
+        get(service.table(TABLE).putEphemeral(KEY, "service"));
+        watchRemovals(List.of(a, observer));
+
+        depart(closes ? Departure.CLOSE : Departure.WITHDRAW, "service", service);
+        assertTakenOver(List.of(a, observer), "a");
+    }
+
+    @Test
+    void shouldKeepEveryKeyVisibleThroughSeveralDepartures()
+    {
+        final Hearsay nodeD = join("d");
+        for (final Hearsay owner : List.of(nodeA, nodeB, nodeD))
+        {
+            IntStream.range(0, 1_000).forEach(i -> owner.table(TABLE).putEphemeral(KEY + i, "v".repeat(400)));
+            simulation.run(ofSeconds(1));
+        }
+        watchRemovals(List.of(a, observer));
+
+        nodeD.close();
+        simulation.run(ofSeconds(2));
+        host("b").kill();
+        simulation.run(ofSeconds(10));
+        assertEquals(List.of(), removals);
+        assertEquals(1_000, observer.asMap().size());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldNotRevealTheValueOfAnOwnerThatHasLeft(final Departure departure)
+    {
+        get(b.putEphemeral(KEY, "b"));
+        get(a.putEphemeral(KEY, "a"));
+        depart(departure, "b", nodeB);
+        simulation.run(ofSeconds(departure == Departure.VANISH ? 7 : 1));
+
+        get(a.withdraw(KEY));
+        assertNull(a.get(KEY));
+        assertNull(observer.get(KEY));
+    }
+
+    @Test
+    void shouldNotRevealTheValueOfAClientThatHasEnded()
+    {
+        final Hearsay service = attach();
+        get(service.table(TABLE).putEphemeral(KEY, "service"));
+        get(b.putEphemeral(KEY, "b"));
+        service.close();
+        simulation.run(ofMillis(200));
+
+        get(b.withdraw(KEY));
+        assertNull(observer.get(KEY));
+    }
+
+    @Test
+    void shouldNotRevealAValueFromBeforeARemoval()
+    {
+        get(a.putEphemeral(KEY, "a"));
+        get(b.putEphemeral(KEY, "b"));
+        get(observer.remove(KEY));
+        get(b.putEphemeral(KEY, "again"));
+
+        get(b.withdraw(KEY));
+        List.of(a, b, observer).forEach(table -> assertNull(table.get(KEY)));
+    }
+
+    @Test
+    void shouldRemoveTheKeyWhenAllOwnersAreKilled()
+    {
+        final Table<String> other = join("d").table(TABLE);
+        get(a.putEphemeral(KEY, "a"));
+        get(b.putEphemeral(KEY, "b"));
+        host("a").kill();
+        host("b").kill();
+        simulation.run(ofSeconds(1));
+
+        assertNull(observer.get(KEY));
+        assertNull(other.get(KEY));
+    }
+
+    private Hearsay attach()
+    {
+        return create("service", builder -> builder.attach(GossipEngine.of(nodeA).directory())).start();
+    }
+
+    private void depart(final Departure departure, final String name, final Hearsay node)
+    {
+        switch (departure)
+        {
+            case WITHDRAW -> get(node.table(TABLE).withdraw(KEY));
+            case CLOSE -> node.close();
+            case KILL -> host(name).kill();
+            case VANISH -> host(name).vanish();
+        }
+    }
+
+    private void watchRemovals(final List<Table<String>> tables)
+    {
+        tables.forEach(table -> table.watch(change ->
+        {
+            if (change.newValue() == null)
+            {
+                removals.add(change.key() + " on node " + tables.indexOf(table));
+            }
+        }));
+        simulation.run(ofSeconds(1));
+    }
+
+    private void assertTakenOver(final List<Table<String>> tables, final String value)
+    {
+        simulation.run(ofSeconds(15));
+        assertEquals(List.of(), removals);
+        tables.forEach(table -> assertEquals(value, table.get(KEY)));
+    }
+}
