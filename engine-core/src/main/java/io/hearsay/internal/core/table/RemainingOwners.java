@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A node broadcasts a <em>claim</em> for each key whose local value is displaced, and retracts it when it no longer
  * has one. Both are entries that lose against every write. Anti-entropy does not repair them, so they are repeated
- * when the members change. A claim that may be outdated is dropped, which at worst hides its key for a round trip.
+ * when a peer joins. A claim that may be outdated is dropped, which at worst hides its key for a round trip.
  */
 @NullMarked
 final class RemainingOwners
@@ -108,10 +108,14 @@ final class RemainingOwners
         });
     }
 
-    /** Drops the claims of nodes that have gone, and repeats this node's claims for nodes that have come. */
-    void onLivenessChanged()
+    /** Drops the claims of nodes that have gone. */
+    void dropAbsent()
     {
         claims.removeIf(claim -> claim.dueUs <= clock.nowUs() && !lifetimes.isAlive(writerOf(claim)));
+    }
+
+    void announceAll()
+    {
         local.forEach(this::enqueue);
     }
 

@@ -23,7 +23,6 @@ public final class TableMaintenance
     private static final long MAX_ABSENCE_US = 3_600_000_000L;
     private static final long MAX_ABSENCE_WHEN_FULL_US = 30_000_000;
     private static final long IDLE = -1;
-    private static final int MAX_CLAIMS_LENGTH = 16 * 1024;
     private static final int REVIEW_COST = 2 * WorkBudget.RECORD;
 
     private final TableReplica replica;
@@ -55,8 +54,7 @@ public final class TableMaintenance
      *
      * @param localId returns this node's current ID.
      * @param isLive returns true if the failure detector considers a peer live.
-     * @param rewrites receives each ephemeral entry that this node has written again, withdrawn or claimed, for
-     *     broadcasting.
+     * @param rewrites receives each ephemeral entry that this node has written again or withdrawn, for broadcasting.
      */
     public TableMaintenance(
         final TableReplica replica, final LongSupplier localId, final LongPredicate isLive,
@@ -92,7 +90,7 @@ public final class TableMaintenance
             if (isLivenessChanged)
             {
                 isLivenessChanged = false;
-                replica.remainingOwners().onLivenessChanged();
+                replica.remainingOwners().dropAbsent();
             }
             onTick();
         }
@@ -114,21 +112,6 @@ public final class TableMaintenance
             }
         }
         return hasReviewed || isReviewing() ? 1 : 0;
-    }
-
-    /** Returns true if the other nodes have yet to learn of a change to this node's displaced entries. */
-    public boolean hasClaims()
-    {
-        return replica.remainingOwners().hasUnannounced();
-    }
-
-    /** Passes some of the claims to the handler of the rewrites, which must have nothing queued. */
-    public void announceClaims()
-    {
-        for (int length = 0; hasClaims() && length < MAX_CLAIMS_LENGTH && budget.hasRemaining();)
-        {
-            length += replica.announceNext(currentId, rewrites);
-        }
     }
 
     /** Returns true if a review must be continued in the next cycle. */
