@@ -11,9 +11,11 @@ import org.jspecify.annotations.NullMarked;
  * if (hits.add(user, 1) > 1_000) reject();
  * }</pre>
  * Each node counts locally, and sends its changed shares to the other members several times per second and when it
- * closes. A total therefore includes all additions through this node, and trails those of other nodes slightly. Until
- * the node has finished its initial sync, a total may omit the other nodes' shares. Windows are aligned to the clock.
- * All methods are thread-safe, and none blocks or waits for the network.
+ * closes. A total therefore includes all additions through this node, and trails those of other nodes slightly.
+ * Windows are aligned to the clock.
+ * <p>
+ * All methods are thread-safe, and none blocks or waits for the network. A new node knows no totals until it has copied
+ * the cluster's tables, so call {@link Hearsay#awaitInitialSync} before you count.
  */
 @NullMarked
 public interface Counters
@@ -42,6 +44,8 @@ public interface Counters
      * @throws IllegalStateException if the node has not been started.
      * @throws NodeClosedException if the node is closed.
      * @throws NotAuthorizedException if the node may not write tables.
+     * @throws NotSyncedException if the node has not copied the cluster's tables yet, or is missing entries because its
+     *     store is full. Nothing is added then.
      * @throws TableFullException if the key is new in this window, and the cluster's counters have reached their limit
      *     of a sixteenth of <code>hearsay.tableLength</code>. Nothing is added then.
      */
@@ -54,6 +58,8 @@ public interface Counters
      * @return the cluster's total as this node knows it, which is 0 for a key that has not been counted.
      * @throws IllegalStateException if the node has not been started.
      * @throws NodeClosedException if the node is closed.
+     * @throws NotSyncedException if the node has not copied the cluster's tables yet, or is missing entries because its
+     *     store is full.
      */
     long get(String key);
 }

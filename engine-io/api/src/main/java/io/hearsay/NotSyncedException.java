@@ -1,8 +1,9 @@
 package io.hearsay;
 
 /**
- * Indicates that a table read could not be answered, because the node cannot know that a key is absent. Either it has
- * not copied the cluster's tables yet, or it is missing entries because its store is full. The read can be retried.
+ * Indicates that a table read or a call of {@link Counters} could not be answered, because the node cannot know that a
+ * key is absent or that a total is complete. Either it has not copied the cluster's tables yet, or it is missing
+ * entries because its store is full. The call has had no effect, and can be retried.
  *
  * @see Hearsay#awaitInitialSync
  */

@@ -8,6 +8,8 @@ import java.util.stream.Stream;
 import io.hearsay.Counters;
 import io.hearsay.Hearsay;
 import io.hearsay.NodeClosedException;
+import io.hearsay.NotSyncedException;
+import io.hearsay.Table;
 import io.hearsay.TableFullException;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.spi.Warning;
@@ -49,6 +51,72 @@ class CountersTest extends SimulatedFixture
         simulation.run(ofMillis(200));
         assertEquals(14, join("late").counters("hits", DAY).get("alice"));
         assertEquals(List.of(), List.copyOf(errors));
+    }
+
+    @Test
+    void shouldRefuseToCountBeforeTheInitialSync()
+    {
+        final Counters a = join("a").counters("hits", DAY);
+        a.add("alice", 60);
+        simulation.network().partition(List.of(host("a").address()), List.of(host("b").address()));
+        final Hearsay node = build("b", context -> context).start();
+        final Counters b = node.counters("hits", DAY);
+        simulation.run(ofSeconds(1));
+
+        final long startNs = simulation.network().nowNs();
+        final String message = assertThrows(NotSyncedException.class, () -> b.add("alice", 1)).getMessage();
+        assertThrows(NotSyncedException.class, () -> b.get("alice"));
+        assertEquals(startNs, simulation.network().nowNs());
+        assertTrue(message.contains("\"hits\"") && message.contains("awaitInitialSync"), message);
+
+        simulation.network().heal();
+        assertTrue(node.awaitInitialSync(LONG));
+        assertEquals(60, b.get("alice"));
+        a.add("alice", 1);
+        await(() -> b.get("alice") == 61, "the later share");
+    }
+
+    @Test
+    void shouldHaveAllSharesAfterTheInitialSyncEvenIfNoListenerHasRun()
+    {
+        join("a").counters("hits", DAY).add("alice", 60);
+        simulation.network().partition(List.of(host("a").address()), List.of(host("b").address()));
+        final Hearsay node = build("b", context -> context);
+        final Counters hits = node.counters("hits", DAY);
+        IntStream.range(0, 1_025).forEach(_ -> node.onState(_ -> block()));
+        node.start();
+        awaitProblem(node, "blocked callbacks occupy all threads");
+
+        simulation.network().heal();
+        assertTrue(node.awaitInitialSync(LONG));
+
+        assertEquals(61, hits.add("alice", 1));
+    }
+
+    @Test
+    void shouldRefuseToCountWhileTheStoreIsMissingEntries()
+    {
+        final Hearsay large = join("a");
+        join("b");
+        final Hearsay small = join("small", context -> context.option("hearsay.tableLength", "256k"));
+        final Counters a = large.counters("hits", DAY);
+        final Counters hits = small.counters("hits", DAY);
+        assertEquals(1, hits.add("alice", 1));
+
+        final Table<String> filler = large.table("filler");
+        IntStream.range(0, 300).forEach(i -> get(filler.put("key " + i, "v".repeat(1_000))));
+        a.add("alice", 60);
+        simulation.run(ofMillis(10));
+
+        final String message = assertThrows(NotSyncedException.class, () -> hits.add("alice", 1)).getMessage();
+        assertTrue(message.contains("\"hits\"") && message.contains("hearsay.tableLength"), message);
+        assertThrows(NotSyncedException.class, () -> hits.get("alice"));
+
+        filler.asMap().clear();
+        awaitHealthy(small);
+        assertEquals(62, hits.add("alice", 1));
+        a.add("alice", 1);
+        await(() -> hits.get("alice") == 63 && a.get("alice") == 63, "the later shares");
     }
 
     @Test
@@ -229,7 +297,7 @@ class CountersTest extends SimulatedFixture
         final Hearsay node = build("a", context -> context);
         final Counters hits = node.counters("x".repeat(200), DAY);
         assertThrows(IllegalStateException.class, () -> hits.add("alice", 1));
-        node.start();
+        assertTrue(node.start().awaitInitialSync(LONG));
 
         Stream.of(ofMillis(999), DAY.plusMillis(1), ofSeconds(1).plusNanos(1), ofSeconds(-5))
             .forEach(window -> assertThrows(IllegalArgumentException.class, () -> node.counters("hits", window)));

@@ -680,6 +680,24 @@ public final class ClientTable implements SharedTable
         return wait.await(1, timeoutNs, copyState);
     }
 
+    /** Returns true if the replica that this table reads has been copied, but has had no space for some entries. */
+    public boolean isMissingEntries()
+    {
+        if (!access.enterForRead())
+        {
+            return false;
+        }
+
+        try
+        {
+            return access.source().isCopied() && !access.source().hasAllKeys();
+        }
+        finally
+        {
+            access.exit();
+        }
+    }
+
     /** Returns 1 if the awaited event has occurred. */
     private long state(final Awaited awaited)
     {

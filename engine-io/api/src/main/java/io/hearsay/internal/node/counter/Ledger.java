@@ -6,20 +6,24 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.hearsay.Change;
 import io.hearsay.Codec;
 import io.hearsay.Counters;
 import io.hearsay.HearsayException;
 import io.hearsay.NodeClosedException;
 import io.hearsay.NotSyncedException;
+import io.hearsay.Subscription;
 import io.hearsay.Table;
 import io.hearsay.TableFullException;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.client.connection.ClientConnection;
+import io.hearsay.internal.client.table.ClientTable;
 import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Warning;
@@ -71,11 +75,16 @@ public final class Ledger implements Component
     private boolean isClosed;
     @GuardedBy("this")
     private @Nullable Table<byte[]> table;
+    @GuardedBy("this")
+    private int loadCount;
 
     /** The latest lack of space since a window has last ended, or null. */
     private volatile @Nullable String shortage;
+    /** Follows the pages from their latest load. Is null before the first, and once the store has missed entries. */
+    private volatile @Nullable Subscription watch;
     private volatile boolean hasWindows;
     private volatile boolean hasQueuedPages;
+    private @Nullable ClientTable replica;
     private @Nullable ClientConnection flushedConnection;
     private long flushDueNs;
 
@@ -114,33 +123,76 @@ public final class Ledger implements Component
         return new NodeCounters(name, window.toMillis(), host, this);
     }
 
-    /** Reads the existing pages before it returns, so that the first call on a running node has the right total. */
     private synchronized Table<byte[]> table()
     {
         if (table == null)
         {
             requireOpen();
             nextWriterId = host.random();
-            final Table<byte[]> pages = tables.reservedTable(TABLE_NAME, Codec.bytes());
-            try
-            {
-                if (client.isStarted() && client.tables().open(TABLE_NAME).awaitInitialSync(0, TimeUnit.SECONDS))
-                {
-                    pages.entries("").forEach(this::merge);
-                }
-            }
-            catch (final NotSyncedException ignore)
-            {
-                // The store is missing entries, which the node reports. The listener receives the remaining pages.
-            }
-            pages.watch(change -> merge(change.key(), change.newValue()));
-            table = pages;
+            table = tables.reservedTable(TABLE_NAME, Codec.bytes());
         }
         return table;
     }
 
+    /** Returns true if the totals include all stored pages, apart from the changes that are being delivered. */
+    boolean isLoaded()
+    {
+        return watch != null;
+    }
+
+    /** Merges the stored pages on the calling thread, because a listener would still be busy when the sync ends. */
+    @GuardedBy("this")
+    private void load(final String name)
+    {
+        if (!client.tables().open(TABLE_NAME).awaitCopy(0))
+        {
+            throw new NotSyncedException("Cannot use counters \"" + name + "\", because this node has not copied " +
+                "the other nodes' shares yet. Call awaitInitialSync first, or accept work only in the state RUNNING.");
+        }
+
+        try
+        {
+            table().entries("").forEach(this::merge);
+        }
+        catch (final NotSyncedException ignore)
+        {
+            throw new NotSyncedException("Cannot use counters \"" + name + "\", because this node's store is full, " +
+                "so the other nodes' shares may be missing. Remove keys from the tables, or restart the node with a " +
+                "larger hearsay.tableLength.");
+        }
+
+        final int loadId = ++loadCount;
+        watch = table().watch(change -> onChange(loadId, change));
+    }
+
+    /** A call of a closed subscription may already have begun, and has an older page than the latest load. */
+    private synchronized void onChange(final int loadId, final Change<byte[]> change)
+    {
+        if (loadId == loadCount)
+        {
+            merge(change.key(), change.newValue());
+        }
+    }
+
+    /** Makes the next call load the pages again, which fails until the store has caught up. */
+    private synchronized void unload()
+    {
+        Objects.requireNonNull(watch).close();
+        watch = null;
+    }
+
+    private boolean isStoreMissingEntries()
+    {
+        if (replica == null)
+        {
+            replica = client.tables().open(TABLE_NAME);
+        }
+        return replica.isMissingEntries();
+    }
+
     /** A removal is ignored, because it only shows that the window has ended on the writer's clock. */
-    private synchronized void merge(final String entryKey, final byte @Nullable [] value)
+    @GuardedBy("this")
+    private void merge(final String entryKey, final byte @Nullable [] value)
     {
         final Window.Id id = Window.Id.ofEntry(entryKey);
         final long nowMs = host.time();
@@ -153,10 +205,14 @@ public final class Ledger implements Component
         }
     }
 
+    /** Returns a window, or null if it has no shares. Throws a {@link NotSyncedException} if shares may be missing. */
     synchronized @Nullable Window find(final Window.Id id)
     {
         requireOpen();
-        client.requireStarted();
+        if (!isLoaded())
+        {
+            load(id.name());
+        }
         return windows.get(id);
     }
 
@@ -252,6 +308,10 @@ public final class Ledger implements Component
     @Override
     public int doWork(final long nowNs)
     {
+        if (isLoaded() && isStoreMissingEntries())
+        {
+            unload();
+        }
         if (!hasQueuedPages || nowNs - flushDueNs < 0)
         {
             return 0;

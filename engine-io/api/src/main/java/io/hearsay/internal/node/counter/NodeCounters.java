@@ -68,7 +68,7 @@ final class NodeCounters implements Counters
         Objects.requireNonNull(key, "key");
         final long nowMs = host.time();
         Window window = cached;
-        if (window == null || !window.id.contains(nowMs) || window.isDiscarded())
+        if (window == null || !window.id.contains(nowMs) || window.isDiscarded() || !ledger.isLoaded())
         {
             window = ledger.find(Window.Id.at(name, lengthMs, nowMs));
             cached = window;
