@@ -1,7 +1,14 @@
 package io.hearsay.system.cache;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
 import com.github.benmanes.caffeine.cache.Caffeine;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -63,10 +70,33 @@ class CacheLeaseTest extends SimulatedFixture
         }
     }
 
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Symbolic links need a privilege.")
+    @Test
+    void shouldBypassTheCachesOfAKilledEngineEvenWithoutItsSocket(@TempDir final Path parent) throws IOException
+    {
+        // A simulated engine has no socket, and its JVM finds it only under its own path.
+        final Path link = Files.createSymbolicLink(parent.resolve("engine"), GossipEngine.of(b).directory());
+        final NearCache<String, String> reader = filledCache(attach(link));
+        for (int i = 0; i < 500; i++)
+        {
+            simulation.run(ofMillis(7));
+            assertEquals("old", reader.getIfPresent("key"));
+        }
+
+        host("b").kill();
+        simulation.run(ofMillis(20)); // The other members can have verified the exit by now.
+
+        assertNull(reader.getIfPresent("key"));
+    }
+
     private Hearsay attach()
     {
-        final Hearsay node =
-            create("service", builder -> builder.attach(GossipEngine.of(b).directory()).errorHandler(errors::add));
+        return attach(GossipEngine.of(b).directory());
+    }
+
+    private Hearsay attach(final Path directory)
+    {
+        final Hearsay node = create("service", builder -> builder.attach(directory).errorHandler(errors::add));
         node.start();
         simulation.run(ofSeconds(1));
         return node;

@@ -4,8 +4,11 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.client.connection.ClientConnection;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Signal;
 
 /**
  * Limits how long the caches stay usable while a node does not receive. A publisher confirms invalidations without a
@@ -14,7 +17,8 @@ import io.hearsay.internal.host.Host;
  * after the time up to which both have handled their input.
  * <p>
  * The other members remove a killed engine much sooner, and an attached process outlives its engine. The lease is
- * therefore also void unless the engine was running a few milliseconds before the read.
+ * therefore also void unless the engine was running a few milliseconds before the read. The engine's socket shows that.
+ * Without the socket, both sides poll every millisecond, so the engine's count of duty cycles shows it instead.
  * <p>
  * The lease does not cover the caches that an identity may invalidate while the engine is catching up on that
  * identity's messages.
@@ -47,6 +51,8 @@ public final class CacheLease
     private boolean hasBeenValid;
     private String preparedIdentity;
     private long identityChangedNs;
+    private long cycleCount;
+    private long cycleCountReadNs;
     private volatile String awaitedIdentity;
     private volatile long durationNs;
     private volatile long startNs;
@@ -63,6 +69,7 @@ public final class CacheLease
         exitCheckDueNs = dueNs;
         readNs = dueNs - TimeUnit.DAYS.toNanos(1);
         writtenAfterNs = readNs;
+        cycleCountReadNs = readNs;
     }
 
     boolean isValid()
@@ -78,7 +85,8 @@ public final class CacheLease
     /** Runs on the reading thread, because after a pause of the process, that thread may run before any other. */
     private boolean isEngineRunning(final long nowNs)
     {
-        if (client.connection().checkEngineEnded())
+        final ClientConnection connection = client.connection();
+        if (!connection.noticesEngineEnd() || connection.checkEngineEnded())
         {
             return false;
         }
@@ -101,6 +109,10 @@ public final class CacheLease
     /** Reads the engine's state before a poll, if a renewal is due. */
     public void beforePoll(final long nowNs)
     {
+        if (!client.connection().noticesEngineEnd())
+        {
+            readCycleCount(nowNs);
+        }
         if (nowNs - dueNs < 0 && hasBeenValid)
         {
             return;
@@ -126,6 +138,18 @@ public final class CacheLease
         preparedEndNs = nowNs + remainingNs;
         readAwaitedIdentity(nowNs);
         isPrepared = true;
+    }
+
+    /** A new count proves only that the engine has run since the previous reading, which may have preceded a pause. */
+    private void readCycleCount(final long nowNs)
+    {
+        final long count = client.engine().counter(CounterDescriptor.DUTY_CYCLES);
+        if (count != cycleCount && count > 0) // The counter is 0 while the node has no engine.
+        {
+            exitCheckDueNs = cycleCountReadNs + EXIT_CHECK_NS;
+        }
+        cycleCount = count;
+        cycleCountReadNs = nowNs;
     }
 
     /** Extends the bypass immediately. It is reduced only when a poll has read what the engine has fetched. */
@@ -165,6 +189,11 @@ public final class CacheLease
 
     public long idleNs(final long nowNs)
     {
+        if (!client.connection().noticesEngineEnd() && client.connection().isConnected())
+        {
+            return Signal.POLL_INTERVAL_NS;
+        }
+
         final boolean isUsable = awaitedIdentity == null && endNs - readNs > renewalIntervalNs();
         if (!isUsable)
         {
