@@ -305,7 +305,7 @@ class JsonAssignmentTest
 
     static final class Fluent extends Range
     {
-        public long id = System.nanoTime();
+        public long id = Long.parseLong("17");
         private List<String> tags = new ArrayList<>();
         private transient boolean isDirty;
 
