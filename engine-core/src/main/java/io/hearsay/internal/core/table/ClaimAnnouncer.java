@@ -2,7 +2,6 @@ package io.hearsay.internal.core.table;
 
 import java.util.function.LongSupplier;
 
-import org.agrona.DirectBuffer;
 import org.jspecify.annotations.NullMarked;
 
 import static io.hearsay.internal.core.table.StagedEntry.ENTRY;
@@ -60,7 +59,7 @@ public final class ClaimAnnouncer
         int length = 0;
         while (hasWork() && length < MAX_LENGTH_PER_CYCLE && replica.budget().hasRemaining())
         {
-            if (stage(replica.displaced().view(remainingOwners.takeUnannounced())))
+            if (stage(remainingOwners.takeUnannounced()))
             {
                 broadcasts.onEntry(staged.buffer(), ENTRY, staged.length());
                 length += staged.length();
@@ -69,9 +68,9 @@ public final class ClaimAnnouncer
     }
 
     /** Stages the claim or retraction for an entry's key. Returns false if the other nodes need neither. */
-    private boolean stage(final DirectBuffer entry)
+    private boolean stage(final DisplacedEntries.Entry changed)
     {
-        staged.copyAsTombstone(entry, 0, EntryFlyweight.WITHDRAWN);
+        staged.copyAsTombstone(replica.displaced().view(changed), 0, EntryFlyweight.WITHDRAWN);
         final long writer = localId.getAsLong();
         final int record = replica.store().find(staged.buffer(), ENTRY);
         if (record == TableRecord.NONE || !EntryFlyweight.keepsOwners(replica.memory(), TableRecord.entry(record)) ||
@@ -86,6 +85,12 @@ public final class ClaimAnnouncer
             staged.copyEntry(replica.displaced().view(own), 0, own.bytes.length);
             staged.shiftExpiry(replica.clock().wallUs() - replica.clock().nowUs());
         }
+        else if (replica.owners().get(record) == changed.owner)
+        {
+            // The owner's write has ended the claim, and counts as a new one where it has lost to a concurrent write.
+            return false;
+        }
+
         final long counter = replica.nextCounter(writer);
         staged.stamp(TableReplica.LOSING_VERSION, writer, counter);
         replica.cover(writer, counter);

@@ -55,6 +55,23 @@ final class RemainingOwners
         return local.length() + claims.length();
     }
 
+    /** Returns true if a later write of the same node has overtaken an entry, which waited in the engine's outbox. */
+    boolean isOvertaken(final DirectBuffer buffer, final int entry, final int old)
+    {
+        boolean isOvertaken = old != TableRecord.NONE && follows(memory, TableRecord.entry(old), buffer, entry);
+        for (Entry each = claims.find(buffer, entry); each != null; each = claims.next(each, buffer, entry))
+        {
+            isOvertaken |= follows(claims.view(each), 0, buffer, entry);
+        }
+        return isOvertaken;
+    }
+
+    private static boolean follows(final DirectBuffer later, final int at, final DirectBuffer buffer, final int entry)
+    {
+        return EntryFlyweight.writer(later, at) == EntryFlyweight.writer(buffer, entry) &&
+            EntryFlyweight.counter(later, at) > EntryFlyweight.counter(buffer, entry);
+    }
+
     /** Ends the claim of a broadcast entry's writer, or all claims if the entry ends all ownership. */
     void onBroadcast(final DirectBuffer buffer, final int entry, final int old, final boolean wins)
     {
@@ -137,6 +154,18 @@ final class RemainingOwners
             }
         }
         return null;
+    }
+
+    /** Returns true if a stored entry is a stand-in that shows another value than that of the key's successor. */
+    boolean isOutdatedStandIn(final int entry)
+    {
+        if (!EntryFlyweight.isStandIn(memory, entry))
+        {
+            return false;
+        }
+
+        final Entry successor = successor(memory, entry);
+        return successor == null || writerOf(successor) != EntryFlyweight.author(memory, entry);
     }
 
     /** Starts the time in which a successor must take over a key, or cancels it if the key has a present owner. */

@@ -196,7 +196,7 @@ public final class TableMaintenance
         replica.remainingOwners().onReview(memory, entry, isVacant);
         if (isEphemeral)
         {
-            replica.updateSharing(memory, entry);
+            replica.updateSharing(record);
         }
         if (isVacant && restoreDisplaced(record, isEvicted || isOrphan))
         {
@@ -211,12 +211,16 @@ public final class TableMaintenance
         {
             isDone = replica.withdraw(record, currentId, rewrites);
         }
+        else if (replica.remainingOwners().isOutdatedStandIn(entry))
+        {
+            isDone = replica.discard(record, EntryFlyweight.WITHDRAWN);
+        }
         else if (isVacant && isEphemeral && !TableRecord.isHidden(memory, record) &&
             replica.remainingOwners().successor(memory, entry) != null)
         {
             lifetimes.schedule(record, clock.nowUs() + TICK_US);
         }
-        else if (isCertainlyExpired || isEvicted && !writer.isPresent() || EntryFlyweight.isStandIn(memory, entry))
+        else if (isCertainlyExpired || isEvicted && !writer.isPresent())
         {
             isDone = replica.discard(record, isExpired ? EntryFlyweight.EXPIRED : EntryFlyweight.WITHDRAWN);
         }

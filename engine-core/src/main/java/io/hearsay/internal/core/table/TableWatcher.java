@@ -286,7 +286,7 @@ public final class TableWatcher
 
     private static Type update(final Slot slot, final WatchedReplica replica, final WatchEvent event)
     {
-        final long writer = EntryFlyweight.writer(event.buffer, 0);
+        final long writer = EntryFlyweight.author(event.buffer, 0);
         final long counter = EntryFlyweight.counter(event.buffer, 0);
         final boolean isRepeat = slot.isDelivered && slot.writer == writer && slot.counter == counter;
         slot.isEphemeral = EntryFlyweight.isEphemeral(event.buffer, 0);

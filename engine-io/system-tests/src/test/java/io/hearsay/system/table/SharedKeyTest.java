@@ -1,7 +1,10 @@
 package io.hearsay.system.table;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
@@ -20,6 +23,7 @@ import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests that an ephemeral key is visible for exactly as long as it has an owner. */
 class SharedKeyTest extends SimulatedFixture
@@ -163,6 +167,37 @@ class SharedKeyTest extends SimulatedFixture
 
         assertNull(observer.get(KEY));
         assertNull(other.get(KEY));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 60})
+    void shouldShowAnOwnersValueAfterEachConfirmedWrite(final int maxPauseMs)
+    {
+        final List<Table<String>> tables = List.of(a, b, observer, join("d").table(TABLE));
+        final Map<Integer, String> owned = new HashMap<>();
+        final Random random = new Random(maxPauseMs);
+        for (int step = 0; step < 300; step++)
+        {
+            final int node = random.nextInt(tables.size());
+            if (random.nextInt(5) < 2)
+            {
+                owned.put(node, node + "-" + step);
+get(tables.get(node).putEphemeral(KEY, node + "-" + step));
+            }
+            else
+            {
+                owned.remove(node);
+get(tables.get(node).withdraw(KEY));
+            }
+
+            for (final Table<String> table : tables)
+            {
+                final String value = table.get(KEY);
+                assertTrue(value == null ? owned.isEmpty() : owned.containsValue(value),
+                    "after step " + step + ", a node has " + value + " instead of one of " + owned);
+            }
+            simulation.run(ofMillis(random.nextInt(maxPauseMs + 1)));
+        }
     }
 
     private Hearsay attach()

@@ -33,9 +33,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link SharedTable}. */
+@NullMarked
 public final class ClientTable implements SharedTable
 {
     /** About 146 years, so that the difference between a deadline and any reading of the clock cannot overflow. */
@@ -61,7 +63,7 @@ public final class ClientTable implements SharedTable
     private final LongSupplier changeState = () -> state(Awaited.CHANGE);
 
     /** Created when the application first selects keys or polls. */
-    private TablePoller poller;
+    private @Nullable TablePoller poller;
 
     /** The entry and the stamp that the latest successful read has found. */
     private DirectBuffer found = pendingValue;
@@ -340,7 +342,7 @@ public final class ClientTable implements SharedTable
     }
 
     /** Returns false if a write is a withdrawal that does not remove its key. */
-    private boolean isVisible(final PendingWrites pendingWrites, final LastReplica replica)
+    private boolean isVisible(final PendingWrites pendingWrites, final @Nullable LastReplica replica)
     {
         if (!EntryFlyweight.isWithdrawn(entry, 0))
         {
@@ -532,7 +534,7 @@ public final class ClientTable implements SharedTable
         final TableReader source = access.source();
         final long version = source.version();
         access.exit();
-        return poller().isIdle(source, version) ? 0 : poller.poll(changeHandler, limit, source, version);
+        return poller().isIdle(source, version) ? 0 : poller().poll(changeHandler, limit, source, version);
     }
 
     @Override
