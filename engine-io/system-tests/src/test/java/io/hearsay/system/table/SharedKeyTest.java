@@ -182,12 +182,12 @@ class SharedKeyTest extends SimulatedFixture
             if (random.nextInt(5) < 2)
             {
                 owned.put(node, node + "-" + step);
-get(tables.get(node).putEphemeral(KEY, node + "-" + step));
+                get(tables.get(node).putEphemeral(KEY, node + "-" + step));
             }
             else
             {
                 owned.remove(node);
-get(tables.get(node).withdraw(KEY));
+                get(tables.get(node).withdraw(KEY));
             }
 
             for (final Table<String> table : tables)
