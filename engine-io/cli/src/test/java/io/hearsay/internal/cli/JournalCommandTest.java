@@ -50,7 +50,7 @@ class JournalCommandTest
             {
                 append(journal, 0xCD, i, false, NOON_MS + 1_000 * i, "x".repeat(8_000).getBytes(UTF_8));
             }
-            assertTrue(journal.appendGap(17, NOON_MS + 200_000) > 0);
+            Await.until(() -> journal.appendGap(17, NOON_MS + 200_000) > 0, "the end of back pressure");
         }
     }
 
