@@ -48,6 +48,7 @@ import java.util.stream.Stream;
 import io.hearsay.internal.codec.Introspection.Mutator;
 import io.hearsay.internal.codec.JsonClass.JsonField;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Proves from the bytecode of a class that its creator and setters store each argument in its field, unchanged. It
@@ -86,6 +87,18 @@ final class Assignments
     /** The decoded value of a field. */
     private record Argument(Field field) implements Value
     {
+        /** The generated method would leave this class in a cache of the JDK, which retains the class loader. */
+        @Override
+        public boolean equals(final @Nullable Object other)
+        {
+            return other instanceof Argument argument && field.equals(argument.field);
+        }
+
+        @Override
+        public int hashCode()
+        {
+            return field.hashCode();
+        }
     }
 
     private enum Symbol implements Value
