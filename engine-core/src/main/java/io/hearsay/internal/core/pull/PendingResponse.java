@@ -47,6 +47,9 @@ final class PendingResponse
     private long missingId;
     private long missingFrom;
 
+    /** True if the peer has requested that unavailable message again, so that the status must not wait any longer. */
+    private boolean isMissingRepeated;
+
     void begin(final Peer requester)
     {
         peer = requester;
@@ -173,7 +176,9 @@ final class PendingResponse
     void skip(final long id, final long first, final long last)
     {
         remove(id, first, last);
-        missingFrom = missingFrom != 0 && missingId == id ? Math.min(missingFrom, first) : first;
+        final boolean isKnown = missingFrom != 0 && missingId == id;
+        isMissingRepeated = isKnown && (isMissingRepeated || first == missingFrom);
+        missingFrom = isKnown ? Math.min(missingFrom, first) : first;
         missingId = id;
     }
 
@@ -197,6 +202,12 @@ final class PendingResponse
     boolean hasMissing()
     {
         return missingFrom != 0;
+    }
+
+    /** Returns true if the status of {@link #missingId()} must be sent before any further message. */
+    boolean isStatusDue()
+    {
+        return hasMissing() && (isMissingRepeated || lowest(missingId) < 0);
     }
 
     private int indexFrom(final long id, final long sequence)

@@ -20,6 +20,24 @@ class PendingResponseTest
     private final PendingResponse response = new PendingResponse();
 
     @Test
+    void shouldNotPostponeTheStatusOnceAnUnavailableMessageIsRequestedAgain()
+    {
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            response.add(1, 5, 30);
+            response.skip(1, 5, 9);
+            response.skip(1, 10, 12);
+            assertFalse(response.isStatusDue());
+
+            response.add(1, 5, 30);
+            response.skip(1, 5, 9);
+            assertTrue(response.isStatusDue());
+            assertEquals(5, response.pollMissing(1));
+            assertFalse(response.isStatusDue());
+        }
+    }
+
+    @Test
     void shouldBehaveLikeOneSetPerStreamUnderRandomOperations()
     {
         Seeded.run(20, (random) ->
