@@ -126,7 +126,7 @@ final class Comparison
         }
         if (value.getClass() != copy.getClass())
         {
-            return otherClass(value, copy);
+            return value instanceof Enum && copy instanceof Enum ? CHANGED : otherClass(value, copy);
         }
 
         final Difference difference = compareFields(value, copy, owner);

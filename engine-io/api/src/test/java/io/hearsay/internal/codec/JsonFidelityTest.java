@@ -363,7 +363,9 @@ class JsonFidelityTest
 
     enum Grade
     {
-        GOOD, FINE;
+        GOOD, FINE, FAIR
+        {
+        };
 
         @Override
         public String toString()
@@ -693,6 +695,7 @@ class JsonFidelityTest
 
         assertEquals(Grade.GOOD, copy(codec, Grade.GOOD));
         assertRefused(codec, Grade.FINE, "Grade");
+        assertRefused(codec, Grade.FAIR, "Grade", "a different value");
     }
 
     @Test
