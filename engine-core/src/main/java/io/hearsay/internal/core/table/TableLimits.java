@@ -13,6 +13,8 @@ public final class TableLimits
     /** The table in which slow listeners advertise the rates of their topics. */
     public static final String RATES_TABLE = RESERVED_PREFIX + "rates";
 
+    public static final String COUNTERS_TABLE = RESERVED_PREFIX + "counters";
+
     private static final String ROLES_PREFIX = RESERVED_PREFIX + "roles";
 
     /** The number of node IDs whose values the tables can contain. */
@@ -27,7 +29,7 @@ public final class TableLimits
     {
         final String name = buffer.getStringWithoutLengthAscii(
             entry + EntryFlyweight.HEADER_LENGTH, EntryFlyweight.nameLength(buffer, entry));
-        return name.equals(RATES_TABLE) || name.startsWith(ROLES_PREFIX);
+        return name.equals(RATES_TABLE) || name.equals(COUNTERS_TABLE) || name.startsWith(ROLES_PREFIX);
     }
 
     /** Throws an {@link IllegalArgumentException} unless an application may use the table name. */

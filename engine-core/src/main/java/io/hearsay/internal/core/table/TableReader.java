@@ -160,16 +160,22 @@ public final class TableReader
         return memory.getLongVolatile(TableLayout.USED_OFFSET);
     }
 
+    /** Returns the number of bytes that the values may occupy, which is less while the system refuses more memory. */
+    public long capacity()
+    {
+        final long refused = memory.getLongVolatile(TableLayout.REFUSED_OFFSET);
+        return refused == 0 ? layout.clientLimit() : Math.min(refused, layout.clientLimit());
+    }
+
     /**
      * Returns true if the table has capacity for a client's write. Removals and updates that do not enlarge an entry
-     * are always allowed. Any other write must leave the table at most half full. Rates and roles may use a
-     * little more, so that application data cannot displace their entries.
+     * are always allowed. Any other write must leave the table at most half full. Rates, roles and counters may use
+     * a little more, so that application data cannot displace their entries.
      */
     public boolean hasCapacity(final DirectBuffer entry, final int offset, final int length)
     {
         final long required = usedLength() + storedLength(length);
-        final long refused = memory.getLongVolatile(TableLayout.REFUSED_OFFSET);
-        final long limit = refused == 0 ? layout.clientLimit() : Math.min(refused, layout.clientLimit());
+        final long limit = capacity();
         if (required <= limit || EntryFlyweight.isRemoved(entry, offset) ||
             required <= layout.reservedLimit() && TableLimits.hasPriority(entry, offset))
         {

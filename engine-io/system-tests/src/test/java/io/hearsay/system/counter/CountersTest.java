@@ -2,6 +2,7 @@ package io.hearsay.system.counter;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -117,6 +118,42 @@ class CountersTest extends SimulatedFixture
         assertEquals(62, hits.add("alice", 1));
         a.add("alice", 1);
         await(() -> hits.get("alice") == 63 && a.get("alice") == 63, "the later shares");
+    }
+
+    @Test
+    void shouldShareOrRejectEachAdditionWhileTheTablesAreFull()
+    {
+        final List<Hearsay> members = Stream.of("a", "b")
+            .map(name -> join(name, context -> context.option("hearsay.tableLength", "256k"))).toList();
+        final Counters a = members.getFirst().counters("hits", DAY);
+        final Counters b = members.getLast().counters("hits", DAY);
+        final Table<String> filler = members.getFirst().table("filler");
+        IntStream.range(0, 110).forEach(i -> get(filler.put("key " + i, "v".repeat(1_000))));
+        a.add("first", 1); // The next shares wait for the interval between writes.
+        simulation.run(ofMillis(1));
+        a.add("alice", 100);
+        for (final String value : List.of("v".repeat(1_000), ""))
+        {
+            final CompletionException failure = assertThrows(CompletionException.class, () -> IntStream.range(0, 100)
+                .forEach(i -> get(filler.put(value.length() + "-" + i, value))));
+            assertEquals(TableFullException.class, failure.getCause().getClass());
+        }
+        assertEquals(0, b.get("alice"));
+        await(() -> b.get("alice") == 100, "the share that was accepted before the tables were full");
+
+        final String message = assertThrows(TableFullException.class, () -> IntStream.range(0, 10).forEach(i ->
+        {
+            b.add("last " + i, 1);
+            await(() -> a.get("last " + i) == 1, "a share in the last free bytes");
+        })).getMessage();
+        assertThrows(TableFullException.class, () -> b.add("alice", 200));
+        assertTrue(message.contains("\"hits\"") && message.contains("The tables are full"), message);
+        a.add("alice", 1_000_000);
+        await(() -> b.get("alice") == 1_000_100, "the share of a known key");
+
+        filler.asMap().clear();
+        simulation.run(ofSeconds(1));
+        assertEquals(1_000_300, b.add("alice", 200));
     }
 
     @Test

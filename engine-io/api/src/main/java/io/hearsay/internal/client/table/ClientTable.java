@@ -682,6 +682,24 @@ public final class ClientTable implements SharedTable
         return wait.await(1, timeoutNs, copyState);
     }
 
+    /** Returns the unused bytes of the store's capacity, which can be negative, or the maximum if that is unknown. */
+    public long freeLength()
+    {
+        if (!access.enterForRead())
+        {
+            return Long.MAX_VALUE;
+        }
+
+        try
+        {
+            return access.source().capacity() - access.source().usedLength();
+        }
+        finally
+        {
+            access.exit();
+        }
+    }
+
     /** Returns true if the replica that this table reads has been copied, but has had no space for some entries. */
     public boolean isMissingEntries()
     {

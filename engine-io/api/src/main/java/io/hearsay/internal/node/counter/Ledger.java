@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class Ledger implements Component
 {
-    private static final String TABLE_NAME = TableLimits.RESERVED_PREFIX + "counters";
+    private static final String TABLE_NAME = TableLimits.COUNTERS_TABLE;
     private static final int LIMITS_PER_TABLE_LENGTH = 16;
     private static final long FLUSH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int MAX_PAGES_PER_FLUSH = 1_024;
@@ -77,6 +77,8 @@ public final class Ledger implements Component
     private @Nullable Table<byte[]> table;
     @GuardedBy("this")
     private int loadCount;
+    @GuardedBy("this")
+    private @Nullable ClientTable store;
 
     /** The latest lack of space since a window has last ended, or null. */
     private volatile @Nullable String shortage;
@@ -134,6 +136,16 @@ public final class Ledger implements Component
         return table;
     }
 
+    @GuardedBy("this")
+    private ClientTable store()
+    {
+        if (store == null)
+        {
+            store = client.tables().open(TABLE_NAME);
+        }
+        return store;
+    }
+
     /** Returns true if the totals include all stored pages, apart from the changes that are being delivered. */
     boolean isLoaded()
     {
@@ -144,7 +156,7 @@ public final class Ledger implements Component
     @GuardedBy("this")
     private void load(final String name)
     {
-        if (!client.tables().open(TABLE_NAME).awaitCopy(0))
+        if (!store().awaitCopy(0))
         {
             throw new NotSyncedException("Cannot use counters \"" + name + "\", because this node has not copied " +
                 "the other nodes' shares yet. Call awaitInitialSync first, or accept work only in the state RUNNING.");
@@ -234,11 +246,16 @@ public final class Ledger implements Component
         // A flood of new keys must not stop this node from counting the keys that other nodes already count.
         if (storedLength >= (known == null ? limit() : limit() * 3 / 2))
         {
-            final String text = "The counters of the cluster have reached their limit of " + limit() + " bytes, so " +
+            throw refuse(name, "The counters of the cluster have reached their limit of " + limit() + " bytes, so " +
                 "new keys are rejected until a window ends. Count fewer keys, use a shorter window, or increase " +
-                "hearsay.tableLength on all nodes.";
-            shortage = text;
-            throw new TableFullException("Cannot add a key to counters \"" + name + "\". " + text);
+                "hearsay.tableLength on all nodes.");
+        }
+        // A share that cannot be written would be missing from the totals of the other nodes.
+        final long freeLength = store().freeLength();
+        if (storedLength >= freeLength && unwrittenLength() >= freeLength)
+        {
+            throw refuse(name, "The tables are full, so counters reject new keys. Remove keys from the tables, or " +
+                "increase hearsay.tableLength on all nodes.");
         }
 
         final Window window = windowOf(id);
@@ -246,6 +263,18 @@ public final class Ledger implements Component
         final Tally tally = window.admit(key, encodedKey);
         storedLength += window.storedLength();
         return tally;
+    }
+
+    private TableFullException refuse(final String name, final String reason)
+    {
+        shortage = reason;
+        return new TableFullException("Cannot add a key to counters \"" + name + "\". " + reason);
+    }
+
+    @GuardedBy("this")
+    private long unwrittenLength()
+    {
+        return windows.values().stream().mapToLong(Window::unwrittenLength).sum();
     }
 
     synchronized void queue(final Page page)
@@ -325,7 +354,7 @@ public final class Ledger implements Component
     private synchronized int flush(final int maxCount)
     {
         discardEndedWindows(host.time());
-        final long unwrittenLength = windows.values().stream().mapToLong(Window::unwrittenLength).sum();
+        final long unwrittenLength = unwrittenLength();
         final long processCount =
             Math.max(1, client.engine().field(EngineField.MEMBERS) * client.engine().receiverCount());
         long allowance = Math.min(limit() / processCount, 2 * limit() - (storedLength - unwrittenLength));
