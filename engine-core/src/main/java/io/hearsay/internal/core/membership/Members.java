@@ -173,6 +173,14 @@ public final class Members
         return missing.longestAbsenceNs();
     }
 
+    /** Returns true if a member is not known to have ended, and has recently been live for any node. */
+    public boolean mayBeRunning(final long id)
+    {
+        final KnownMember member = registry.find(id);
+        return member != null && list.absentState(member) == State.FAILED && !missing.hasEnded(member) &&
+            member.absenceNs(clock.nowNs()) < 2 * peerTimeoutNs;
+    }
+
     public MemberRegistry registry()
     {
         return registry;

@@ -229,7 +229,7 @@ final class MissingMembers
             member.listedNs() >= missingNs - MAX_DELISTED_NS;
     }
 
-    private boolean hasEnded(final KnownMember member)
+    boolean hasEnded(final KnownMember member)
     {
         final Peer peer = peers.find(member.id());
         final boolean isFormerSelf = member.address().equals(announcer.entry().get(MemberEntry.ADDRESS));

@@ -18,8 +18,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class DisplacedEntries
 {
     /**
-     * The pause before this node overrides a write that arrived while its writer seemed absent. Two owners that can
-     * reach each other only through a third node would otherwise override each other continuously.
+     * The pause before this node overrides a write that arrived while its writer seemed absent. It starts again for as
+     * long as other members may reach that writer, because the two would otherwise override each other continuously.
      */
     static final long PAUSE_US = 3_000_000;
 
@@ -35,7 +35,7 @@ final class DisplacedEntries
     {
         final Owner owner;
         final byte[] bytes;
-        final long dueUs;
+        long dueUs;
 
         /** The table time until which the entry keeps a vacant key visible; see {@link RemainingOwners}. */
         long holdEndUs = Long.MAX_VALUE;

@@ -17,6 +17,7 @@ final class EntryLifetimes
     private final VersionVector vector;
     private final long[] dueUs;
     private LongPredicate isAlive = id -> false;
+    private LongPredicate mayBeRunning = id -> false;
     private long earliestDueUs = Long.MAX_VALUE;
     private boolean hasEphemeralValues;
 
@@ -32,14 +33,23 @@ final class EntryLifetimes
     }
 
     /** Sets the functions that recognize the IDs of this node and of its live peers, whose entries are visible. */
-    void owners(final LongPredicate isLocalId, final LongPredicate isLivePeer)
+    void owners(final LongPredicate isLocalId, final LongPredicate isLivePeer, final LongPredicate mayBeRunning)
     {
         isAlive = isLocalId.or(isLivePeer);
+        this.mayBeRunning = mayBeRunning;
     }
 
     boolean isAlive(final long nodeId)
     {
         return isAlive.test(nodeId);
+    }
+
+    /** Returns true for an ephemeral value whose owner is absent here, but may be live for the other members. */
+    boolean isCutOff(final DirectBuffer buffer, final int entry)
+    {
+        final long writer = EntryFlyweight.writer(buffer, entry);
+        return EntryFlyweight.isEphemeral(buffer, entry) && !EntryFlyweight.isStandIn(buffer, entry) &&
+            !isPresent(writer) && mayBeRunning.test(writer);
     }
 
     boolean isHidden(final DirectBuffer buffer, final int entry)
@@ -155,7 +165,8 @@ final class EntryLifetimes
                     isChanged = true;
                 }
                 hasEvicted |= !writer.isPresent() && !clock.isProvisional() &&
-                    clock.nowUs() - writer.absentSinceUs() >= maxAbsenceUs && writer.evictAll();
+                    clock.nowUs() - writer.absentSinceUs() >= maxAbsenceUs && !mayBeRunning.test(writer.id()) &&
+                    writer.evictAll();
             }
         }
         if (isChanged || hasEvicted)

@@ -19,8 +19,11 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class RemainingOwners
 {
-    /** Limits the effect of a claim whose owner never writes again. It exceeds the pause before a rewrite. */
-    static final long MAX_HOLD_US = DisplacedEntries.PAUSE_US + 2_000_000;
+    /**
+     * Limits the effect of a claim whose owner never writes again. An owner that could not reach the previous one needs
+     * two default peer timeouts to notice its end, and then pauses.
+     */
+    static final long MAX_HOLD_US = DisplacedEntries.PAUSE_US + 12_000_000;
 
     private final DirectBuffer memory;
     private final TableClock clock;
@@ -125,9 +128,13 @@ final class RemainingOwners
         });
     }
 
-    /** Drops the claims of nodes that have gone. */
-    void dropAbsent()
+    /** Drops the claims of nodes that have gone, and reviews the keys that such claims may be keeping visible. */
+    void onLivenessChanged()
     {
+        if (claims.length() > 0)
+        {
+            lifetimes.reviewAll();
+        }
         claims.removeIf(claim -> claim.dueUs <= clock.nowUs() && !lifetimes.isAlive(writerOf(claim)));
     }
 

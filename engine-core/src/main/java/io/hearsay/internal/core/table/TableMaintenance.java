@@ -54,11 +54,12 @@ public final class TableMaintenance
      *
      * @param localId returns this node's current ID.
      * @param isLive returns true if the failure detector considers a peer live.
+     * @param mayBeRunning returns true if a peer that is not live may be live for other members.
      * @param rewrites receives each ephemeral entry that this node has written again or withdrawn, for broadcasting.
      */
     public TableMaintenance(
         final TableReplica replica, final LongSupplier localId, final LongPredicate isLive,
-        final EntryHandler rewrites)
+        final LongPredicate mayBeRunning, final EntryHandler rewrites)
     {
         this.rewrites = rewrites;
         this.replica = replica;
@@ -70,7 +71,8 @@ public final class TableMaintenance
         log = replica.store().log();
         lifetimes = replica.lifetimes();
         currentId = localId.getAsLong();
-        lifetimes.owners(id -> id == currentId || id == localId.getAsLong() || formerIds.contains(id), isLive);
+        lifetimes.owners(
+            id -> id == currentId || id == localId.getAsLong() || formerIds.contains(id), isLive, mayBeRunning);
         replica.publishClock();
     }
 
@@ -90,7 +92,7 @@ public final class TableMaintenance
             if (isLivenessChanged)
             {
                 isLivenessChanged = false;
-                replica.remainingOwners().dropAbsent();
+                replica.remainingOwners().onLivenessChanged();
             }
             onTick();
         }
@@ -192,13 +194,14 @@ public final class TableMaintenance
         final boolean isOwnerAbsent = isEphemeral && !writer.isPresent();
         final boolean isVacant =
             isOrphan || isOwnerAbsent || EntryFlyweight.hasFlag(memory, entry, EntryFlyweight.WITHDRAWN);
+        final boolean isCutOff = lifetimes.isCutOff(memory, entry);
         replica.displaced().remove(null, memory, entry);
-        replica.remainingOwners().onReview(memory, entry, isVacant);
+        replica.remainingOwners().onReview(memory, entry, isVacant && !isCutOff);
         if (isEphemeral)
         {
             replica.updateSharing(record);
         }
-        if (isVacant && restoreDisplaced(record, isEvicted || isOrphan))
+        if (isVacant && restoreDisplaced(record, isEvicted || isOrphan, isCutOff))
         {
             return;
         }
@@ -215,10 +218,10 @@ public final class TableMaintenance
         {
             isDone = replica.discard(record, EntryFlyweight.WITHDRAWN);
         }
-        else if (isVacant && isEphemeral && !TableRecord.isHidden(memory, record) &&
-            replica.remainingOwners().successor(memory, entry) != null)
+        else if (isVacant && isEphemeral && !isExpired && replica.remainingOwners().successor(memory, entry) != null)
         {
-            lifetimes.schedule(record, clock.nowUs() + TICK_US);
+            lifetimes.schedule(record, clock.nowUs() + (isCutOff ? MAX_IDLE_US : TICK_US));
+            isDone = !isCutOff || !TableRecord.isHidden(memory, record) || replica.refresh(record);
         }
         else if (isCertainlyExpired || isEvicted && !writer.isPresent())
         {
@@ -244,12 +247,16 @@ public final class TableMaintenance
     }
 
     /** Replaces a record whose owner has gone with the value of a local client. Returns true if it has done so. */
-    private boolean restoreDisplaced(final int record, final boolean isUrgent)
+    private boolean restoreDisplaced(final int record, final boolean isUrgent, final boolean isCutOff)
     {
         final DisplacedEntries.Entry displaced = replica.displaced().find(memory, TableRecord.entry(record));
         if (displaced == null)
         {
             return false;
+        }
+        if (isCutOff && displaced.dueUs > clock.nowUs())
+        {
+            displaced.dueUs = clock.nowUs() + DisplacedEntries.PAUSE_US;
         }
         if ((displaced.dueUs <= clock.nowUs() || isUrgent) && replica.rewrite(
             record, replica.displaced().view(displaced), 0, displaced.bytes.length, currentId, displaced.owner,

@@ -95,7 +95,7 @@ final class TestReplica implements TableMemory
         archive.restore(new CheckpointReader(table));
         health = new TableHealth(table, COUNTERS, new Conditions(errors::add, () -> 0, () -> 0));
         writer = new TableWriter(table, health);
-        maintenance = new TableMaintenance(table, () -> id, livePeers::contains, (buffer, offset, length) ->
+        maintenance = new TableMaintenance(table, () -> id, livePeers::contains, _ -> false, (buffer, offset, length) ->
         {
             final UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
             copy.putBytes(0, buffer, offset, length);

@@ -12,6 +12,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.Receipt;
 import io.hearsay.Table;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -169,6 +170,53 @@ class SharedKeyTest extends SimulatedFixture
         assertNull(other.get(KEY));
     }
 
+    @Test
+    void shouldShowTheKeyOnANodeThatReachesOnlyTheEarlierOwner()
+    {
+        get(a.putEphemeral(KEY, "a"));
+        get(b.putEphemeral(KEY, "b"));
+        watchRemovals(List.of(observer));
+        breakLink("b", "c");
+        breakLink("b", "late");
+        final Hearsay late = build("late", context -> context).start();
+        simulation.run(ofSeconds(60));
+
+        assertEquals(List.of(), removals);
+        assertEquals("b", observer.get(KEY));
+        assertEquals("b", late.table(TABLE).get(KEY));
+
+        a.withdraw(KEY);
+        simulation.run(ofMillis(200));
+        assertNull(observer.get(KEY));
+
+        get(a.putEphemeral(KEY, "again"));
+        b.putEphemeral(KEY, "last");
+        await(() -> "last".equals(observer.get(KEY)), "the latest value");
+        host("a").kill();
+        simulation.run(ofMillis(500));
+        assertNull(observer.get(KEY));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"KILL", "VANISH"})
+    void shouldKeepOneValueWhileTheOwnersCannotReachEachOther(final Departure departure)
+    {
+        get(a.putEphemeral(KEY, "a"));
+        get(b.putEphemeral(KEY, "b"));
+        watchRemovals(List.of(a, b, observer));
+        breakLink("a", "b");
+        simulation.run(ofSeconds(7)); // Each owner can take over once, because the other one may have crashed.
+        final List<String> values = new ArrayList<>();
+        observer.watch(change -> values.add(change.newValue()));
+        simulation.run(ofSeconds(60));
+        assertEquals(1, values.size(), values::toString);
+
+        final boolean isOwnedByA = values.getFirst().equals("a");
+        depart(departure, values.getFirst(), isOwnedByA ? nodeA : nodeB);
+        simulation.run(ofSeconds(5));
+        assertTakenOver(List.of(isOwnedByA ? b : a, observer), isOwnedByA ? "b" : "a");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 60})
     void shouldShowAnOwnersValueAfterEachConfirmedWrite(final int maxPauseMs)
@@ -198,6 +246,13 @@ class SharedKeyTest extends SimulatedFixture
             }
             simulation.run(ofMillis(random.nextInt(maxPauseMs + 1)));
         }
+    }
+
+    private void breakLink(final String first, final String second)
+    {
+        final SimulatedLink broken = SimulatedLink.LAN.withLoss(1);
+        simulation.network().link(host(first).address(), host(second).address(), broken);
+        simulation.network().link(host(second).address(), host(first).address(), broken);
     }
 
     private Hearsay attach()
