@@ -39,6 +39,12 @@ public final class RewriteBroadcaster implements EntryHandler
         return outbox.isEmpty();
     }
 
+    /** Returns true if the entries of another duty cycle might not fit. */
+    public boolean isBackPressured()
+    {
+        return outbox.usedLength() >= MAX_QUEUED_LENGTH / 4;
+    }
+
     /** Publishes the queued entries. Returns false if some have to wait. */
     public boolean flush()
     {

@@ -7,11 +7,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.hearsay.Hearsay;
 import io.hearsay.Receipt;
 import io.hearsay.Table;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.simnet.LinkRate;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.junit.jupiter.api.Test;
@@ -115,6 +117,27 @@ class SharedKeyTest extends SimulatedFixture
         simulation.run(ofSeconds(10));
         assertEquals(List.of(), removals);
         assertEquals(1_000, observer.asMap().size());
+    }
+
+    @Test
+    void shouldBroadcastALargeTakeoverThroughASlowLink()
+    {
+        final Hearsay nodeD = join("d");
+        for (final Hearsay owner : List.of(nodeA, nodeB, nodeD))
+        {
+            IntStream.range(0, 200).forEach(i -> get(owner.table(TABLE).putEphemeral(KEY + i, "v".repeat(8_000))));
+        }
+        watchRemovals(List.of(a, observer));
+        Stream.of("a", "b").forEach(name ->
+            simulation.network().limitHost(host(name).address(), new LinkRate(20_000_000, 128 * 1024)));
+
+        nodeD.close();
+        simulation.run(ofSeconds(10));
+        host("b").kill();
+        host("a").suspend(ofMillis(500));
+        simulation.run(ofSeconds(10));
+        assertEquals(List.of(), removals);
+        assertEquals(200, observer.asMap().size());
     }
 
     @ParameterizedTest
