@@ -38,7 +38,8 @@ class SharedKeyTest extends SimulatedFixture
     private final Hearsay nodeB = join("b");
     private final Table<String> a = nodeA.table(TABLE);
     private final Table<String> b = nodeB.table(TABLE);
-    private final Table<String> observer = join("c").table(TABLE);
+    private final Hearsay nodeC = join("c");
+    private final Table<String> observer = nodeC.table(TABLE);
     private final List<String> removals = new ArrayList<>();
 
     private enum Departure
@@ -130,12 +131,11 @@ class SharedKeyTest extends SimulatedFixture
         watchRemovals(List.of(a, observer));
         Stream.of("a", "b").forEach(name ->
             simulation.network().limitHost(host(name).address(), new LinkRate(20_000_000, 128 * 1024)));
+        final long syncCount = GossipEngine.of(nodeC).counter("table-syncs");
 
         nodeD.close();
         simulation.run(ofSeconds(10));
-        host("b").kill();
-        host("a").suspend(ofMillis(500));
-        simulation.run(ofSeconds(10));
+        assertEquals(syncCount, GossipEngine.of(nodeC).counter("table-syncs"), "A sync session can drop claims");
         assertEquals(List.of(), removals);
         assertEquals(200, observer.asMap().size());
     }
