@@ -60,6 +60,7 @@ class EngineAllocationTest
     private int batchCount = MESSAGES;
     private final long[] received = new long[NODES];
     private long sent;
+    private long lastPosition;
     private final MessageHandler[] handlers = new MessageHandler[NODES];
 
     @AfterEach
@@ -180,6 +181,12 @@ class EngineAllocationTest
                     invokers.get(0).invoke();
                 }
                 exchange();
+                // A receipt that spans two pauses would raise a notice, which allocates.
+                for (long cycles = 0; !clients.get(0).isConfirmed(lastPosition); cycles++)
+                {
+                    assertTrue(cycles < MAX_IDLE_CYCLES, "The cluster stopped making progress.");
+                    cycle();
+                }
             }
         });
 
@@ -222,10 +229,12 @@ class EngineAllocationTest
             for (int i = 0; i < 64 && offered < to; i++)
             {
                 message.putLong(0, offered);
-                if (clients.get(0).offer(message, 0, message.capacity()) < 0)
+                final long position = clients.get(0).offer(message, 0, message.capacity());
+                if (position < 0)
                 {
                     break;
                 }
+                lastPosition = position;
                 offered++;
             }
             cycle();
