@@ -45,7 +45,7 @@ final class EntryLifetimes
     }
 
     /** Returns true for an ephemeral value whose owner is absent here, but may be live for the other members. */
-    boolean isCutOff(final DirectBuffer buffer, final int entry)
+    boolean isPartitioned(final DirectBuffer buffer, final int entry)
     {
         final long writer = EntryFlyweight.writer(buffer, entry);
         return EntryFlyweight.isEphemeral(buffer, entry) && !EntryFlyweight.isStandIn(buffer, entry) &&

@@ -194,14 +194,14 @@ public final class TableMaintenance
         final boolean isOwnerAbsent = isEphemeral && !writer.isPresent();
         final boolean isVacant =
             isOrphan || isOwnerAbsent || EntryFlyweight.hasFlag(memory, entry, EntryFlyweight.WITHDRAWN);
-        final boolean isCutOff = lifetimes.isCutOff(memory, entry);
+        final boolean isPartitioned = lifetimes.isPartitioned(memory, entry);
         replica.displaced().remove(null, memory, entry);
-        replica.remainingOwners().onReview(memory, entry, isVacant && !isCutOff);
+        replica.remainingOwners().onReview(memory, entry, isVacant && !isPartitioned);
         if (isEphemeral)
         {
             replica.updateSharing(record);
         }
-        if (isVacant && restoreDisplaced(record, isEvicted || isOrphan, isCutOff))
+        if (isVacant && restoreDisplaced(record, isEvicted || isOrphan, isPartitioned))
         {
             return;
         }
@@ -220,8 +220,8 @@ public final class TableMaintenance
         }
         else if (isVacant && isEphemeral && !isExpired && replica.remainingOwners().successor(memory, entry) != null)
         {
-            lifetimes.schedule(record, clock.nowUs() + (isCutOff ? MAX_IDLE_US : TICK_US));
-            isDone = !isCutOff || !TableRecord.isHidden(memory, record) || replica.refresh(record);
+            lifetimes.schedule(record, clock.nowUs() + (isPartitioned ? MAX_IDLE_US : TICK_US));
+            isDone = !isPartitioned || !TableRecord.isHidden(memory, record) || replica.refresh(record);
         }
         else if (isCertainlyExpired || isEvicted && !writer.isPresent())
         {
@@ -247,14 +247,14 @@ public final class TableMaintenance
     }
 
     /** Replaces a record whose owner has gone with the value of a local client. Returns true if it has done so. */
-    private boolean restoreDisplaced(final int record, final boolean isUrgent, final boolean isCutOff)
+    private boolean restoreDisplaced(final int record, final boolean isUrgent, final boolean isPartitioned)
     {
         final DisplacedEntries.Entry displaced = replica.displaced().find(memory, TableRecord.entry(record));
         if (displaced == null)
         {
             return false;
         }
-        if (isCutOff && displaced.dueUs > clock.nowUs())
+        if (isPartitioned && displaced.dueUs > clock.nowUs())
         {
             displaced.dueUs = clock.nowUs() + DisplacedEntries.PAUSE_US;
         }

@@ -234,10 +234,10 @@ class SharedKeyTest extends SimulatedFixture
         simulation.run(ofSeconds(60));
         assertEquals(1, values.size(), values::toString);
 
-        final boolean isOwnedByA = values.getFirst().equals("a");
-        depart(departure, values.getFirst(), isOwnedByA ? nodeA : nodeB);
+        final Map<String, Hearsay> owners = new HashMap<>(Map.of("a", nodeA, "b", nodeB));
+        depart(departure, values.getFirst(), owners.remove(values.getFirst()));
         simulation.run(ofSeconds(5));
-        assertTakenOver(List.of(isOwnedByA ? b : a, observer), isOwnedByA ? "b" : "a");
+        owners.forEach((name, node) -> assertTakenOver(List.of(node.table(TABLE), observer), name));
     }
 
     @ParameterizedTest

@@ -86,6 +86,7 @@ public final class Ledger implements Component
     private volatile @Nullable Subscription watch;
     private volatile boolean hasWindows;
     private volatile boolean hasQueuedPages;
+    /** The poller's own handle, because it does not take the lock that guards {@link #store}. */
     private @Nullable ClientTable replica;
     private @Nullable ClientConnection flushedConnection;
     private long flushDueNs;
