@@ -150,9 +150,12 @@ class CountersTest extends SimulatedFixture
         assertTrue(message.contains("\"hits\"") && message.contains("The tables are full"), message);
         a.add("alice", 1_000_000);
         await(() -> b.get("alice") == 1_000_100, "the share of a known key");
+        simulation.run(ofSeconds(2));
+        assertTrue(members.getLast().health().notices().toString().contains("counters"));
 
         filler.asMap().clear();
-        simulation.run(ofSeconds(1));
+        simulation.run(ofSeconds(2));
+        assertFalse(members.getLast().health().notices().toString().contains("counters"));
         assertEquals(1_000_300, b.add("alice", 200));
     }
 

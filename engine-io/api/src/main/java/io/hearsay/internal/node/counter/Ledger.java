@@ -80,7 +80,7 @@ public final class Ledger implements Component
     @GuardedBy("this")
     private @Nullable ClientTable store;
 
-    /** The latest lack of space since a window has last ended, or null. */
+    /** The latest lack of space, or null once there is space again. */
     private volatile @Nullable String shortage;
     /** Follows the pages from their latest load. Is null before the first, and once the store has missed entries. */
     private volatile @Nullable Subscription watch;
@@ -330,7 +330,6 @@ public final class Ledger implements Component
             windows.remove(ended.id);
             storedLength -= ended.storedLength();
             ended.discard();
-            shortage = null;
         }
         hasWindows = !windows.isEmpty();
     }
@@ -435,15 +434,28 @@ public final class Ledger implements Component
         }
 
         final String text = shortage;
-        if (text == null)
+        if (text != null)
         {
-            conditions.clear(Warning.Code.COUNTERS_FULL);
-        }
-        else if (!conditions.isRaised(Warning.Code.COUNTERS_FULL, 0))
-        {
-            conditions.raise(new Warning(Warning.Code.COUNTERS_FULL, text));
+            if (!conditions.isRaised(Warning.Code.COUNTERS_FULL, 0))
+            {
+                conditions.raise(new Warning(Warning.Code.COUNTERS_FULL, text));
+            }
+            else if (tryEndShortage())
+            {
+                conditions.clear(Warning.Code.COUNTERS_FULL);
+            }
         }
         return false;
+    }
+
+    /** Returns true if a new key would be admitted, and its page could be written. */
+    private synchronized boolean tryEndShortage()
+    {
+        if (isClosed || storedLength < limit() && unwrittenLength() < store().freeLength())
+        {
+            shortage = null;
+        }
+        return shortage == null;
     }
 
     @Override
