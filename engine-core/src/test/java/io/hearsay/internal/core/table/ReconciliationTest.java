@@ -437,6 +437,20 @@ class ReconciliationTest
     }
 
     @Test
+    void shouldNotEvictEntriesWhileOtherMembersReachTheirOwner()
+    {
+        b.partitionedPeers.add(a.id);
+        b.receive(a.putEphemeral("service", "address"));
+        run(SECOND_US);
+        run(DAY_US);
+        assertTrue(b.table.usedLength() > 0);
+
+        b.partitionedPeers.clear();
+        run(SECOND_US);
+        assertEquals(0, b.table.usedLength());
+    }
+
+    @Test
     void shouldRestoreEvictedEntriesIfTheirOwnerWasOnlyPartitioned()
     {
         c.livePeers.add(a.id);

@@ -38,6 +38,8 @@ final class TestReplica implements TableMemory
 
     final List<Throwable> errors = new ArrayList<>();
     final Set<Long> livePeers = new HashSet<>();
+    /** The peers that only other members reach. */
+    final Set<Long> partitionedPeers = new HashSet<>();
     final List<UnsafeBuffer> rewrites = new ArrayList<>();
     int tableLength;
     final MemoryArchive archive = new MemoryArchive();
@@ -95,12 +97,13 @@ final class TestReplica implements TableMemory
         archive.restore(new CheckpointReader(table));
         health = new TableHealth(table, COUNTERS, new Conditions(errors::add, () -> 0, () -> 0));
         writer = new TableWriter(table, health);
-        maintenance = new TableMaintenance(table, () -> id, livePeers::contains, _ -> false, (buffer, offset, length) ->
-        {
-            final UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
-            copy.putBytes(0, buffer, offset, length);
-            rewrites.add(copy);
-        });
+        maintenance = new TableMaintenance(table, () -> id, livePeers::contains, partitionedPeers::contains,
+            (buffer, offset, length) ->
+            {
+                final UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
+                copy.putBytes(0, buffer, offset, length);
+                rewrites.add(copy);
+            });
     }
 
     /** Runs a step with the least share of the budget. */
