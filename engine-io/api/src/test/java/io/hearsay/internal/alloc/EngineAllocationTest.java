@@ -42,7 +42,8 @@ class EngineAllocationTest
 {
     private static final int NODES = 3;
     private static final int MESSAGES = Seeded.count(20_000, 100_000);
-    private static final int MAX_BATCHES = 12;
+    /** A test with small batches needs many of them, until the pools have grown and the code is compiled. */
+    private static final int MAX_BATCHES = 40;
     private static final long MAX_IDLE_CYCLES = 1_000_000L;
     private static final long BUSY_CYCLE_NS = 20_000;
     private static final long IDLE_CYCLE_NS = 10_000_000;
