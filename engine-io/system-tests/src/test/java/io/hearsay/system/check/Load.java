@@ -11,6 +11,9 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
+import io.hearsay.system.check.ClientHistory.Event;
+import io.hearsay.system.check.ClientHistory.Kind;
+
 /** The load that the applications have offered: the backlog of each flow, and the use of logs and tables. */
 final class Load
 {
@@ -31,6 +34,8 @@ final class Load
     private final RunningTotal startedBytes = new RunningTotal();
     private final RunningTotal endedBytes = new RunningTotal();
     private final RunningTotal tableBytes = new RunningTotal();
+    /** The small messages and writes of attached clients, which are not operations. */
+    private final RunningTotal clientBytes = new RunningTotal();
     /** The time by which the operations that have started until a given time can have been sent to all nodes. */
     private final TreeMap<Long, Long> drainedNs = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
 
@@ -61,6 +66,10 @@ final class Load
         history.operations.stream().sorted(Comparator.comparingLong(operation -> operation.period().endNs()))
             .forEach(operation -> endedBytes.add(operation.period().endNs(), length(operation)));
         flows.values().forEach(this::findBacklogs);
+        // An unconfirmed event that names a key instead of a message stands for a write, which the client repeats.
+        history.clients.stream().flatMap(client -> client.events(Kind.COMMITTED, Kind.UNCONFIRMED))
+            .filter(event -> event.kind() == Kind.COMMITTED || !Character.isDigit(event.text().charAt(0)))
+            .mapToLong(Event::timeNs).sorted().forEach(timeNs -> clientBytes.add(timeNs, OVERHEAD));
     }
 
     /** Returns the backlogs of all flows of all nodes that existed at any time in a period. */
@@ -102,6 +111,7 @@ final class Load
         final long syncCount = history.faults.during(Fault.OUTAGES, period).count() +
             history.nodes.stream().filter(other -> period.covers(other.startNs(), other.startNs())).count();
         return (startedBytes.at(period.endNs()) - endedBytes.at(period.startNs() - 1) +
+            clientBytes.at(period.endNs()) - clientBytes.at(period.startNs() - 1) +
             syncCount * tableBytes.at(period.endNs())) / (node.sizes().logLength() / 2);
     }
 
