@@ -79,6 +79,7 @@ public final class NodeComponents
             tableClock,
             env.budget(),
             counters.tableRows());
+        store.gapListener(table::onGap);
         tableHealth = new TableHealth(table, counters, conditions);
         authorization = new Authorization(env, credentials, table);
 

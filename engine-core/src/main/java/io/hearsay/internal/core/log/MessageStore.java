@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.log;
 
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
@@ -50,6 +51,7 @@ public final class MessageStore implements EvictionHandler
     private final IntHashSet releasable = new IntHashSet();
     private boolean isShort;
     private LongPredicate isLive = id -> false;
+    private LongConsumer gapListener = _ -> {};
     private int lastEvictedOrigin = Origin.NONE;
     private int evictionCursor;
     private long evictionScanNs = Long.MIN_VALUE;
@@ -69,6 +71,12 @@ public final class MessageStore implements EvictionHandler
         origins = new OriginTable(maxOrigins, ORIGIN_TOMBSTONES, journal != null, index);
         ranges = new RetainedRanges(index, journal);
         budget = new LogBudget(log);
+    }
+
+    /** Sets the consumer that receives the publisher's ID for each gap in a broadcast stream. */
+    public void gapListener(final LongConsumer listener)
+    {
+        gapListener = listener;
     }
 
     public LogBudget budget()
@@ -231,6 +239,10 @@ public final class MessageStore implements EvictionHandler
         if (last > Origin.MEMBER_RECORD && !appendGapRecord(origin, last))
         {
             return false;
+        }
+        if (!origin.isPointToPoint())
+        {
+            gapListener.accept(origin.publisher());
         }
         origin.skipTo(last);
         updateReleasable(origin);

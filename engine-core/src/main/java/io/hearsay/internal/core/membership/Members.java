@@ -181,6 +181,13 @@ public final class Members
             member.absenceNs(clock.nowNs()) < 2 * peerTimeoutNs;
     }
 
+    /** Returns true if a member that is not live has left, has exited or has been replaced. */
+    public boolean hasEnded(final long id)
+    {
+        final KnownMember member = registry.find(id);
+        return hasLeft(id) || member != null && missing.hasEnded(member);
+    }
+
     public MemberRegistry registry()
     {
         return registry;

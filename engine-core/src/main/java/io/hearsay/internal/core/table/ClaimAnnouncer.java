@@ -15,23 +15,23 @@ public final class ClaimAnnouncer
     private final TableReplica replica;
     private final RemainingOwners remainingOwners;
     private final LongSupplier localId;
-    private final LongSupplier joinCount;
+    private final LongSupplier catchUpCount;
     private final EntryHandler broadcasts;
     private final StagedEntry staged;
-    private long announcedJoinCount;
+    private long announcedCount;
 
     /**
      * Creates an announcer.
      *
-     * @param joinCount returns the number of times that a peer has become live.
+     * @param catchUpCount returns the number of times that a peer has joined, or has continued after a gap.
      */
     public ClaimAnnouncer(
-        final TableReplica replica, final LongSupplier localId, final LongSupplier joinCount,
+        final TableReplica replica, final LongSupplier localId, final LongSupplier catchUpCount,
         final EntryHandler broadcasts)
     {
         this.replica = replica;
         this.localId = localId;
-        this.joinCount = joinCount;
+        this.catchUpCount = catchUpCount;
         this.broadcasts = broadcasts;
         remainingOwners = replica.remainingOwners();
         staged = new StagedEntry(replica.budget());
@@ -40,15 +40,16 @@ public final class ClaimAnnouncer
     /** Returns true if the other nodes have yet to learn of a change to this node's displaced entries. */
     public boolean hasWork()
     {
-        return remainingOwners.hasUnannounced();
+        return remainingOwners.hasUnannounced() ||
+            announcedCount != catchUpCount.getAsLong() && replica.displaced().length() > 0;
     }
 
-    /** Queues all claims again if a peer has joined. */
+    /** Queues all claims again if a peer may be missing some. */
     public void onCycle()
     {
-        if (announcedJoinCount != joinCount.getAsLong())
+        if (announcedCount != catchUpCount.getAsLong())
         {
-            announcedJoinCount = joinCount.getAsLong();
+            announcedCount = catchUpCount.getAsLong();
             remainingOwners.announceAll();
         }
     }
@@ -57,7 +58,7 @@ public final class ClaimAnnouncer
     public void announce()
     {
         int length = 0;
-        while (hasWork() && length < MAX_LENGTH_PER_CYCLE && replica.budget().hasRemaining())
+        while (remainingOwners.hasUnannounced() && length < MAX_LENGTH_PER_CYCLE && replica.budget().hasRemaining())
         {
             if (stage(remainingOwners.takeUnannounced()))
             {

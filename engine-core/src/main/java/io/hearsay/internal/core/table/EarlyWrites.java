@@ -61,7 +61,8 @@ public final class EarlyWrites
             EntryFlyweight.isNewer(buffer, entry, memory, own);
         if (isLosing && isEarlier(buffer, entry, EntryFlyweight.version(memory, own)))
         {
-            replica.repeat(record, EntryFlyweight.version(buffer, entry) + 1, rewrites);
+            final long version = EntryFlyweight.version(buffer, entry) + TableReplica.versionStep(memory, own);
+            replica.repeat(record, version, rewrites);
         }
     }
 
@@ -71,6 +72,6 @@ public final class EarlyWrites
         final long version = EntryFlyweight.version(buffer, entry);
         final long nowUs = replica.clock().wallUs();
         final long ageUs = clockUs.applyAsLong(EntryFlyweight.writer(buffer, entry)) - version;
-        return EntryFlyweight.isPlausible(version + 1, nowUs) && (ageUs > nowUs - timeUs || ageUs < -TOLERANCE_US);
+        return EntryFlyweight.isPlausible(version + 2, nowUs) && (ageUs > nowUs - timeUs || ageUs < -TOLERANCE_US);
     }
 }

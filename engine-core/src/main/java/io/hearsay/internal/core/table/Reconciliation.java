@@ -179,10 +179,6 @@ public final class Reconciliation
         else if (cursor == TableIndex.END && !hasRejected)
         {
             final long digest = replica.vector().digest();
-            if (replica.isComplete())
-            {
-                replica.remainingOwners().dropSuperseded(replica.vector(), remote);
-            }
             replica.vector().merge(remote, receivedUs);
             if (replica.vector().digest() != digest)
             {

@@ -1,10 +1,12 @@
 package io.hearsay.internal.core.table;
 
 import java.util.ArrayDeque;
+import java.util.function.LongPredicate;
 
 import io.hearsay.internal.core.table.DisplacedEntries.Entry;
 import io.hearsay.internal.core.table.EntryOwners.Owner;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2LongHashMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * that owner until a remaining owner has written its value again.
  * <p>
  * A node broadcasts a <em>claim</em> for each key whose local value is displaced, and retracts it when it no longer
- * has one. Both are entries that lose against every write. Anti-entropy does not repair them, so they are repeated
- * when a peer joins. A claim that may be outdated is dropped, which at worst hides its key for a round trip.
+ * has one. Both are entries that lose against every write, and anti-entropy does not repair them. A gap in a node's
+ * stream therefore ends its claims, and the node repeats them for a peer that has joined or has had a gap.
  */
 @NullMarked
 final class RemainingOwners
@@ -30,8 +32,11 @@ final class RemainingOwners
     private final EntryLifetimes lifetimes;
     private final DisplacedEntries local;
 
-    /** At most one entry per key and writer. Its due time is the earliest at which its writer can count as gone. */
+    /** At most one entry per key and writer. */
     private final DisplacedEntries claims;
+
+    /** The writers that may have claims, and the table time at which each was last live or made a claim. */
+    private final Long2LongHashMap claimants = new Long2LongHashMap(Long.MIN_VALUE);
 
     /** Local entries, current or removed, for whose keys the other nodes may have an outdated claim. */
     private final ArrayDeque<Entry> unannounced = new ArrayDeque<>();
@@ -96,7 +101,8 @@ final class RemainingOwners
     void addClaim(final DirectBuffer buffer, final int entry, final int length)
     {
         removeClaim(buffer, entry, EntryFlyweight.writer(buffer, entry));
-        claims.add(new Owner(), buffer, entry, length, clock.nowUs() + MAX_HOLD_US);
+        claims.add(new Owner(), buffer, entry, length, 0);
+        claimants.put(EntryFlyweight.writer(buffer, entry), clock.nowUs());
     }
 
     private void removeClaim(final DirectBuffer buffer, final int entry, final long writer)
@@ -117,25 +123,51 @@ final class RemainingOwners
         claims.removeAll(buffer, entry);
     }
 
-    /** Drops the claims that a write may have retracted which this replica has missed, and which a peer has. */
-    void dropSuperseded(final VersionVector vector, final TableSummary peer)
+    /** Drops the claims of a writer, some of whose broadcasts this node will never receive. */
+    void onGap(final long writer)
     {
-        claims.removeIf(claim ->
+        if (claimants.remove(writer) != claimants.missingValue())
         {
-            final WriterState writer = vector.find(writerOf(claim));
-            final long counter = EntryFlyweight.counter(claims.view(claim), 0);
-            return writer == null || peer.covers(writer.id(), writer.firstMissing(counter));
-        });
+            drop(writer);
+        }
     }
 
-    /** Drops the claims of nodes that have gone, and reviews the keys that such claims may be keeping visible. */
+    /** Drops the claims of nodes that have gone. Any other node may return without knowing that it was absent. */
+    void evict(final LongPredicate hasEnded, final long maxAbsenceUs)
+    {
+        if (claimants.isEmpty())
+        {
+            return;
+        }
+
+        for (final Long2LongHashMap.KeyIterator writers = claimants.keySet().iterator(); writers.hasNext();)
+        {
+            final long writer = writers.nextValue();
+            if (lifetimes.isAlive(writer))
+            {
+                claimants.replace(writer, clock.nowUs());
+            }
+            else if (hasEnded.test(writer) || clock.nowUs() - claimants.get(writer) >= maxAbsenceUs)
+            {
+                writers.remove();
+                drop(writer);
+            }
+        }
+    }
+
+    private void drop(final long writer)
+    {
+        claims.removeIf(claim -> writerOf(claim) == writer);
+        lifetimes.reviewAll();
+    }
+
+    /** Reviews the keys that a claim may be keeping visible. */
     void onLivenessChanged()
     {
         if (claims.length() > 0)
         {
             lifetimes.reviewAll();
         }
-        claims.removeIf(claim -> claim.dueUs <= clock.nowUs() && !lifetimes.isAlive(writerOf(claim)));
     }
 
     void announceAll()
@@ -161,6 +193,15 @@ final class RemainingOwners
             }
         }
         return null;
+    }
+
+    /** Returns the local value that a stored entry has replaced because this node seemed to have gone, or null. */
+    @Nullable Entry takenOverBy(final int entry)
+    {
+        final Entry own = local.find(memory, entry);
+        final boolean isTakeover = own != null && !EntryFlyweight.isStandIn(memory, entry) &&
+            EntryFlyweight.version(memory, entry) == EntryFlyweight.version(local.view(own), 0) + 1;
+        return isTakeover ? own : null;
     }
 
     /** Returns true if a stored entry is a stand-in that shows another value than that of the key's successor. */

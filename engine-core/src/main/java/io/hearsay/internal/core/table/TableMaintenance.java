@@ -33,6 +33,7 @@ public final class TableMaintenance
     private final WorkBudget budget;
     private final EntryLifetimes lifetimes;
     private final LongSupplier localId;
+    private final LongPredicate hasEnded;
     private final EntryHandler rewrites;
 
     /** The previous IDs of this node whose ephemeral entries have yet to be written under the current ID. */
@@ -55,12 +56,14 @@ public final class TableMaintenance
      * @param localId returns this node's current ID.
      * @param isLive returns true if the failure detector considers a peer live.
      * @param mayBeRunning returns true if a peer that is not live may be live for other members.
+     * @param hasEnded returns true if a peer that is not live is known to have ended.
      * @param rewrites receives each ephemeral entry that this node has written again or withdrawn, for broadcasting.
      */
     public TableMaintenance(
         final TableReplica replica, final LongSupplier localId, final LongPredicate isLive,
-        final LongPredicate mayBeRunning, final EntryHandler rewrites)
+        final LongPredicate mayBeRunning, final LongPredicate hasEnded, final EntryHandler rewrites)
     {
+        this.hasEnded = hasEnded;
         this.rewrites = rewrites;
         this.replica = replica;
         this.localId = localId;
@@ -153,7 +156,9 @@ public final class TableMaintenance
         replica.publishUsedLength();
         final boolean isNearlyFull =
             replica.usedLength() > layout.clientLimit() / 8 * 7 || replica.store().isOutOfMemory();
-        if (lifetimes.updatePresence(isNearlyFull ? MAX_ABSENCE_WHEN_FULL_US : MAX_ABSENCE_US))
+        final long maxAbsenceUs = isNearlyFull ? MAX_ABSENCE_WHEN_FULL_US : MAX_ABSENCE_US;
+        replica.remainingOwners().evict(hasEnded, maxAbsenceUs);
+        if (lifetimes.updatePresence(maxAbsenceUs))
         {
             replica.onUnjournaledChange();
         }
@@ -201,7 +206,8 @@ public final class TableMaintenance
         {
             replica.updateSharing(record);
         }
-        if (isVacant && restoreDisplaced(record, isEvicted || isOrphan, isPartitioned))
+        if (isEphemeral && writer.id() != currentId && undoTakeover(record) ||
+            isVacant && restoreDisplaced(record, isEvicted || isOrphan, isPartitioned))
         {
             return;
         }
@@ -244,6 +250,13 @@ public final class TableMaintenance
         {
             lifetimes.reviewAll();
         }
+    }
+
+    /** Restores the local value that another owner has replaced during an absence. Returns true if it has done so. */
+    private boolean undoTakeover(final int record)
+    {
+        final DisplacedEntries.Entry own = replica.remainingOwners().takenOverBy(TableRecord.entry(record));
+        return own != null && replica.undoTakeover(record, own, currentId, rewrites);
     }
 
     /** Replaces a record whose owner has gone with the value of a local client. Returns true if it has done so. */

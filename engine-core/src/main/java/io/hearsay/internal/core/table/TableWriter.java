@@ -130,19 +130,26 @@ public final class TableWriter
 
     private long nextVersion(final DirectBuffer buffer, final int entry)
     {
-        long version = Math.max(replica.clock().wallUs(), replica.version(buffer, entry) + 1);
+        final long stored = replica.version(buffer, entry);
+        final int step = TableReplica.versionStep(buffer, entry);
+        long version = Math.max(replica.clock().wallUs(), stored + step);
         if (pendingVersion >= version && pendingKeyHash == EntryFlyweight.keyHash(buffer, entry, 0))
         {
-            version = pendingVersion + 1;
+            version = pendingVersion + step;
         }
         // A client that restores an ephemeral entry supplies the previous version, so that later writes still win.
         final long restored = EntryFlyweight.isEphemeral(buffer, entry) ? EntryFlyweight.version(buffer, entry) : 0;
-        if (restored > 0 && restored < version)
+        if (restored <= 0 || restored >= version)
         {
-            version = Math.max(restored, replica.isVacant(buffer, entry) ? replica.version(buffer, entry) : 0) + 1;
+            return version;
+        }
+        if (replica.isVacant(buffer, entry))
+        {
+            return Math.max(restored, stored) + 1;
         }
 
-        return version;
+        // With its previous version, the value loses against a takeover, which this node then recognizes and undoes.
+        return stored == restored + 1 ? restored : restored + 1;
     }
 
     private boolean store(final long clientId, final DirectBuffer buffer, final int entry, final int length)

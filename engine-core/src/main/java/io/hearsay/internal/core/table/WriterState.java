@@ -62,12 +62,6 @@ final class WriterState
         return range < rangeCount && first(range) <= counter;
     }
 
-    /** Returns the lowest counter from the given one on that is not covered. */
-    long firstMissing(final long counter)
-    {
-        return covers(counter) ? last(firstRangeFrom(counter)) + 1 : counter;
-    }
-
     /** Returns true if adding the given counters would not increase the number of ranges. */
     boolean adjoins(final long first, final long last)
     {

@@ -5,9 +5,12 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.table.TestReplica.SECOND_US;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 /** Tests a key whose remaining owner does not get to write its value again. */
@@ -80,10 +83,48 @@ class RemainingOwnersTest
     void shouldNotShowAValueWhoseWithdrawalWasMissed()
     {
         withdraw(first);
-        observer.pull(first);
+        observer.table.onGap(first.id);
 
         observer.receive(withdraw(latest));
         assertNull(observer.get(KEY));
+    }
+
+    @Test
+    void shouldKeepAClaimIfASessionOvertakesTheBroadcastsOfItsWriter()
+    {
+        first.put("other", "in flight");
+        observer.pull(first);
+
+        observer.receive(withdraw(latest));
+        assertEquals("first", observer.get(KEY));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldFreeTheClaimsOfAnOwnerThatHasGone(final boolean hasEnded)
+    {
+        final long storedLength = observer.table.store().valueLength();
+        run(SECOND_US);
+        observer.livePeers.remove(first.id);
+        run(3_500 * SECOND_US);
+        assertNotEquals(storedLength, observer.table.usedLength());
+
+        if (hasEnded)
+        {
+            observer.endedPeers.add(first.id);
+        }
+        run(hasEnded ? SECOND_US : 100 * SECOND_US);
+        assertEquals(storedLength, observer.table.usedLength());
+    }
+
+    @Test
+    void shouldNotMistakeAWriteFromASlowClockForATakeover()
+    {
+        first.skewUs = -60 * SECOND_US;
+        run(SECOND_US);
+        latest.receive(first.putEphemeral(KEY, "again"));
+        run(SECOND_US);
+        assertEquals("again", latest.get(KEY));
     }
 
     private static UnsafeBuffer withdraw(final TestReplica owner)

@@ -40,6 +40,7 @@ final class TestReplica implements TableMemory
     final Set<Long> livePeers = new HashSet<>();
     /** The peers that only other members reach. */
     final Set<Long> partitionedPeers = new HashSet<>();
+    final Set<Long> endedPeers = new HashSet<>();
     final List<UnsafeBuffer> rewrites = new ArrayList<>();
     int tableLength;
     final MemoryArchive archive = new MemoryArchive();
@@ -98,6 +99,7 @@ final class TestReplica implements TableMemory
         health = new TableHealth(table, COUNTERS, new Conditions(errors::add, () -> 0, () -> 0));
         writer = new TableWriter(table, health);
         maintenance = new TableMaintenance(table, () -> id, livePeers::contains, partitionedPeers::contains,
+            endedPeers::contains,
             (buffer, offset, length) ->
             {
                 final UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);

@@ -381,6 +381,31 @@ class AttachedTableTest extends PollingFixture
         await(() -> "service".equals(table.get("shared")), "the remaining owner's value");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void shouldRestoreTheLatestValueOfAKeyThatAnotherOwnerHasTakenOver(final End end)
+    {
+        final Hearsay service = service("service");
+        get(remote.putEphemeral("shared", "peer"));
+        get(service.table(TABLE).putEphemeral("shared", "service"));
+        for (int i = 0; i < 3; i++)
+        {
+            if (end == End.TIMEOUT)
+            {
+                host("service").suspend(ofSeconds(20));
+            }
+            else
+            {
+                restartInIsolation(end == End.KILL);
+            }
+            await(() -> "peer".equals(remote.get("shared")), "the takeover");
+
+            recover(service);
+            simulation.run(ofSeconds(10));
+            assertEquals("service", remote.get("shared"));
+        }
+    }
+
     @Test
     void shouldRestoreEntriesWhenNoReplicaHasSurvived()
     {

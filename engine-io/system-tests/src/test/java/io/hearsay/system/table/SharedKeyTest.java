@@ -47,6 +47,11 @@ class SharedKeyTest extends SimulatedFixture
         WITHDRAW, CLOSE, KILL, VANISH
     }
 
+    private enum Absence
+    {
+        PAUSE, PARTITION
+    }
+
     @ParameterizedTest
     @EnumSource
     void shouldKeepTheKeyVisibleWhenTheLatestOwnerLeaves(final Departure departure)
@@ -135,7 +140,7 @@ class SharedKeyTest extends SimulatedFixture
 
         nodeD.close();
         simulation.run(ofSeconds(10));
-        assertEquals(syncCount, GossipEngine.of(nodeC).counter("table-syncs"), "A sync session can drop claims");
+        assertEquals(syncCount, GossipEngine.of(nodeC).counter("table-syncs"));
         assertEquals(List.of(), removals);
         assertEquals(200, observer.asMap().size());
     }
@@ -241,6 +246,66 @@ class SharedKeyTest extends SimulatedFixture
     }
 
     @ParameterizedTest
+    @EnumSource
+    void shouldReturnToTheLatestValueAfterEachAbsenceOfItsOwner(final Absence absence)
+    {
+        final Table<String> other = join("d").table(TABLE);
+        List.of(other, a).forEach(table -> get(table.putEphemeral(KEY, "earlier")));
+        get(b.putEphemeral(KEY, "b"));
+        watchRemovals(List.of(a, b, observer));
+        for (int i = 0; i < 2; i++)
+        {
+            beAbsent(absence, () -> assertEquals("earlier", observer.get(KEY)));
+            assertTakenOver(List.of(a, b, observer), "b");
+        }
+
+        beAbsent(absence, () -> a.putEphemeral(KEY, "later"));
+        assertTakenOver(List.of(a, b, observer), "later");
+    }
+
+    @Test
+    void shouldKeepTheKeyVisibleIfTheRemainingOwnerHasNotNoticedItsFailure()
+    {
+        get(a.putEphemeral(KEY, "a"));
+        get(b.putEphemeral(KEY, "b"));
+        simulation.run(ofSeconds(20));
+        host("a").suspend(ofMillis(4_900));
+        await(() -> nodeC.members().size() == 2, "the failure of the paused owner");
+        simulation.run(ofSeconds(15));
+        watchRemovals(List.of(observer));
+
+        get(b.withdraw(KEY));
+        assertTakenOver(List.of(observer), "a");
+    }
+
+    @Test
+    void shouldKnowTheRemainingOwnersAfterAGap()
+    {
+        final Hearsay owner = join("owner");
+        final Table<String> table = owner.table(TABLE);
+        final List<String> keys = List.of(KEY, "withdrawn", "new");
+        keys.subList(0, 2).forEach(key -> get(table.putEphemeral(key, "owner")));
+        keys.subList(0, 2).forEach(key -> get(b.putEphemeral(key, "b")));
+        final Hearsay paused = join("paused");
+        watchRemovals(List.of(paused.table(TABLE)));
+
+        host("paused").suspend(ofSeconds(4));
+        table.withdraw("withdrawn");
+        table.putEphemeral("new", "owner");
+        simulation.run(ofMillis(100));
+        b.putEphemeral("new", "b");
+        simulation.run(ofMillis(100));
+        IntStream.range(0, 5_000).forEach(_ -> owner.table("bulk").put("key", "v".repeat(4_000)));
+        simulation.run(ofSeconds(20));
+        assertTrue(GossipEngine.of(paused).counter("gaps-declared") > 0);
+
+        keys.forEach(key -> get(b.withdraw(key)));
+        assertEquals(Map.of(KEY, "owner", "new", "owner"), paused.table(TABLE).entries(""));
+        simulation.run(ofSeconds(1));
+        assertEquals(List.of("withdrawn on node 0"), removals);
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {0, 60})
     void shouldShowAnOwnersValueAfterEachConfirmedWrite(final int maxPauseMs)
     {
@@ -271,11 +336,30 @@ class SharedKeyTest extends SimulatedFixture
         }
     }
 
+    private void beAbsent(final Absence absence, final Runnable meanwhile)
+    {
+        final String name = "b";
+        final List<String> others = List.of("a", "c", "d");
+        switch (absence)
+        {
+            case PAUSE -> host(name).suspend(ofSeconds(8));
+            case PARTITION -> others.forEach(other -> breakLink(name, other));
+        }
+        simulation.run(ofSeconds(7));
+        meanwhile.run();
+        simulation.run(ofSeconds(1));
+        others.forEach(other -> link(name, other, SimulatedLink.LAN));
+    }
+
     private void breakLink(final String first, final String second)
     {
-        final SimulatedLink broken = SimulatedLink.LAN.withLoss(1);
-        simulation.network().link(host(first).address(), host(second).address(), broken);
-        simulation.network().link(host(second).address(), host(first).address(), broken);
+        link(first, second, SimulatedLink.LAN.withLoss(1));
+    }
+
+    private void link(final String first, final String second, final SimulatedLink link)
+    {
+        simulation.network().link(host(first).address(), host(second).address(), link);
+        simulation.network().link(host(second).address(), host(first).address(), link);
     }
 
     private Hearsay attach()
