@@ -37,7 +37,7 @@ public interface TableEntry<V>
     /**
      * Returns the time of the write on the writer's clock, which decides between concurrent writes. If that clock was
      * behind the time of the value that the write replaced, the result is just after that time. For a write of this
-     * node that its engine has yet to apply, it is the current time.
+     * node that its engine has yet to apply, it is the current time. An ephemeral value has a precision of 8 µs.
      *
      * @return the time, which is the same on every node.
      */

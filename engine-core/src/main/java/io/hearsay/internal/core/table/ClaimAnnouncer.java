@@ -74,8 +74,7 @@ public final class ClaimAnnouncer
         staged.copyAsTombstone(replica.displaced().view(changed), 0, EntryFlyweight.WITHDRAWN);
         final long writer = localId.getAsLong();
         final int record = replica.store().find(staged.buffer(), ENTRY);
-        if (record == TableRecord.NONE || !EntryFlyweight.keepsOwners(replica.memory(), TableRecord.entry(record)) ||
-            replica.vector().findOrAdd(writer) == null)
+        if (replica.vector().findOrAdd(writer) == null)
         {
             return false;
         }
@@ -86,7 +85,7 @@ public final class ClaimAnnouncer
             staged.copyEntry(replica.displaced().view(own), 0, own.bytes.length);
             staged.shiftExpiry(replica.clock().wallUs() - replica.clock().nowUs());
         }
-        else if (replica.owners().get(record) == changed.owner)
+        else if (record != TableRecord.NONE && replica.owners().get(record) == changed.owner)
         {
             // The owner's write has ended the claim, and counts as a new one where it has lost to a concurrent write.
             return false;

@@ -37,6 +37,9 @@ final class DisplacedEntries
         final byte[] bytes;
         long dueUs;
 
+        /** The version of the client's write, which is below that of an entry that has been rewritten. */
+        long firstVersion;
+
         /** The table time until which the entry keeps a vacant key visible; see {@link RemainingOwners}. */
         long holdEndUs = Long.MAX_VALUE;
         boolean isQueued;
@@ -64,14 +67,16 @@ final class DisplacedEntries
     }
 
     /** Keeps a copy of an entry, in the place of its owner's previous entry for the key. */
-    void add(final Owner owner, final DirectBuffer buffer, final int entry, final int entryLength, final long dueUs)
+    Entry add(final Owner owner, final DirectBuffer buffer, final int entry, final int entryLength, final long dueUs)
     {
         remove(owner, buffer, entry);
         final Entry added = new Entry(owner, new byte[entryLength], dueUs);
         buffer.getBytes(entry, added.bytes);
+        added.firstVersion = EntryFlyweight.version(buffer, entry);
         added.next = chains.put(EntryFlyweight.keyHash(buffer, entry, seed), added);
         length += TableRecord.footprint(entryLength);
         onChange.accept(added);
+        return added;
     }
 
     /** Discards a key's entries that belong to the given owner, which may be null, or to a client that has ended. */

@@ -61,8 +61,9 @@ public final class EarlyWrites
             EntryFlyweight.isNewer(buffer, entry, memory, own);
         if (isLosing && isEarlier(buffer, entry, EntryFlyweight.version(memory, own)))
         {
-            final long version = EntryFlyweight.version(buffer, entry) + TableReplica.versionStep(memory, own);
-            replica.repeat(record, version, rewrites);
+            final long copied = EntryFlyweight.version(buffer, entry);
+            final boolean isEphemeral = EntryFlyweight.isEphemeral(memory, own);
+            replica.repeat(record, isEphemeral ? EphemeralVersions.after(copied) : copied + 1, rewrites);
         }
     }
 
@@ -72,6 +73,7 @@ public final class EarlyWrites
         final long version = EntryFlyweight.version(buffer, entry);
         final long nowUs = replica.clock().wallUs();
         final long ageUs = clockUs.applyAsLong(EntryFlyweight.writer(buffer, entry)) - version;
-        return EntryFlyweight.isPlausible(version + 2, nowUs) && (ageUs > nowUs - timeUs || ageUs < -TOLERANCE_US);
+        return EntryFlyweight.isPlausible(EphemeralVersions.after(version), nowUs) &&
+            (ageUs > nowUs - timeUs || ageUs < -TOLERANCE_US);
     }
 }

@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.table;
 
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -12,6 +13,9 @@ final class EntryOwners
     private static final int MIN_FOOTPRINT = TableRecord.footprint(EntryFlyweight.HEADER_LENGTH);
 
     private final Long2ObjectHashMap<Owner> byClient = new Long2ObjectHashMap<>();
+
+    /** Maps the digest of each stored value that this node has rewritten to the version of its client's write. */
+    private final Long2LongHashMap firstVersions = new Long2LongHashMap(0);
     private final DirectBuffer memory;
     private final TableLayout layout;
     private final Owner[][] bySegment;
@@ -77,6 +81,34 @@ final class EntryOwners
         if (bySegment[segment] != null)
         {
             bySegment[segment][slot(record)] = owner;
+        }
+    }
+
+    /** Treats a current record as that of a client that has ended, although its client continues. */
+    void disown(final int record)
+    {
+        final Owner ended = new Owner();
+        ended.hasEnded = true;
+        set(record, ended);
+    }
+
+    /** Returns the version with which a client has written the value of a current record. */
+    long firstVersion(final int record)
+    {
+        return firstVersions.getOrDefault(
+            TableRecord.digest(memory, record), EntryFlyweight.version(memory, TableRecord.entry(record)));
+    }
+
+    void onRewritten(final int record, final long firstVersion)
+    {
+        firstVersions.put(TableRecord.digest(memory, record), firstVersion);
+    }
+
+    void onReplaced(final long oldDigest, final long newDigest)
+    {
+        if (!firstVersions.isEmpty() && oldDigest != newDigest)
+        {
+            firstVersions.remove(oldDigest);
         }
     }
 

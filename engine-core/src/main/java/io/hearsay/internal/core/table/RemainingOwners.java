@@ -32,7 +32,10 @@ final class RemainingOwners
     private final EntryLifetimes lifetimes;
     private final DisplacedEntries local;
 
-    /** At most one entry per key and writer. */
+    /**
+     * At most one entry per key and writer. A value that has merely lost counts only until its due time, because its
+     * writer may have retracted it already, and otherwise announces a claim.
+     */
     private final DisplacedEntries claims;
 
     /** The writers that may have claims, and the table time at which each was last live or made a claim. */
@@ -80,28 +83,45 @@ final class RemainingOwners
             EntryFlyweight.counter(later, at) > EntryFlyweight.counter(buffer, entry);
     }
 
-    /** Ends the claim of a broadcast entry's writer, or all claims if the entry ends all ownership. */
+    /** Ends the claim that an entry's writer has made for the key before that entry. */
+    void endClaim(final DirectBuffer buffer, final int entry)
+    {
+        for (Entry each = claims.find(buffer, entry); each != null; each = claims.next(each, buffer, entry))
+        {
+            if (follows(buffer, entry, claims.view(each), 0))
+            {
+                claims.unlink(each, buffer, entry);
+            }
+        }
+    }
+
+    /** Ends the claim of a node that has broadcast a withdrawal, and all claims if a write ends all ownership. */
     void onBroadcast(final DirectBuffer buffer, final int entry, final int old, final boolean wins)
     {
-        final long writer = EntryFlyweight.writer(buffer, entry);
         // A node's claim for another of its clients remains when the client of the stored value withdraws it.
-        final boolean keepsClaim = wins && old != TableRecord.NONE && EntryFlyweight.isWithdrawn(buffer, entry) &&
-            EntryFlyweight.writer(memory, TableRecord.entry(old)) == writer;
-        if (!EntryFlyweight.keepsOwners(buffer, entry))
+        final boolean keepsClaim = wins && old != TableRecord.NONE &&
+            EntryFlyweight.writer(memory, TableRecord.entry(old)) == EntryFlyweight.writer(buffer, entry);
+        if (wins && !EntryFlyweight.keepsOwners(buffer, entry))
         {
             claims.removeAll(buffer, entry);
         }
-        else if (!keepsClaim)
+        else if (EntryFlyweight.isWithdrawn(buffer, entry) && !keepsClaim)
         {
-            removeClaim(buffer, entry, writer);
+            endClaim(buffer, entry);
         }
     }
 
     /** Remembers another node's ephemeral value that has lost against the value of a third owner, or of this node. */
     void addClaim(final DirectBuffer buffer, final int entry, final int length)
     {
+        if (isOvertaken(buffer, entry, TableRecord.NONE))
+        {
+            return;
+        }
+
         removeClaim(buffer, entry, EntryFlyweight.writer(buffer, entry));
-        claims.add(new Owner(), buffer, entry, length, 0);
+        final boolean isAnnounced = EntryFlyweight.version(buffer, entry) == TableReplica.LOSING_VERSION;
+        claims.add(new Owner(), buffer, entry, length, isAnnounced ? Long.MAX_VALUE : clock.nowUs() + MAX_HOLD_US);
         claimants.put(EntryFlyweight.writer(buffer, entry), clock.nowUs());
     }
 
@@ -121,6 +141,25 @@ final class RemainingOwners
     {
         local.removeAll(buffer, entry);
         claims.removeAll(buffer, entry);
+    }
+
+    /** Forgets the values that precede an entry which ends all ownership. Announced claims await their retractions. */
+    void removeBefore(final DirectBuffer buffer, final int entry)
+    {
+        removeBefore(local, buffer, entry);
+        removeBefore(claims, buffer, entry);
+    }
+
+    private static void removeBefore(final DisplacedEntries entries, final DirectBuffer buffer, final int entry)
+    {
+        final long version = EntryFlyweight.version(buffer, entry);
+        for (Entry each = entries.find(buffer, entry); each != null; each = entries.next(each, buffer, entry))
+        {
+            if (each.firstVersion > TableReplica.LOSING_VERSION && each.firstVersion < version)
+            {
+                entries.unlink(each, buffer, entry);
+            }
+        }
     }
 
     /** Drops the claims of a writer, some of whose broadcasts this node will never receive. */
@@ -187,7 +226,7 @@ final class RemainingOwners
         }
         for (Entry each = claims.find(buffer, entry); each != null; each = claims.next(each, buffer, entry))
         {
-            if (lifetimes.isAlive(writerOf(each)) && each.holdEndUs > clock.nowUs())
+            if (lifetimes.isAlive(writerOf(each)) && Math.min(each.holdEndUs, each.dueUs) > clock.nowUs())
             {
                 return each;
             }
@@ -199,9 +238,14 @@ final class RemainingOwners
     @Nullable Entry takenOverBy(final int entry)
     {
         final Entry own = local.find(memory, entry);
-        final boolean isTakeover = own != null && !EntryFlyweight.isStandIn(memory, entry) &&
-            EntryFlyweight.version(memory, entry) == EntryFlyweight.version(local.view(own), 0) + 1;
-        return isTakeover ? own : null;
+        if (own == null)
+        {
+            return null;
+        }
+
+        final long version = EntryFlyweight.version(local.view(own), 0);
+        final long stored = EntryFlyweight.version(memory, entry);
+        return stored > version && EphemeralVersions.isLatest(version, stored) ? own : null;
     }
 
     /** Returns true if a stored entry is a stand-in that shows another value than that of the key's successor. */

@@ -235,8 +235,7 @@ public final class TableMaintenance
         }
         else if (isEvicted && isOwn || isOfFormerId)
         {
-            final int length = TableRecord.entryLength(memory, record);
-            isDone = replica.rewrite(record, memory, entry, length, currentId, replica.owners().get(record), rewrites);
+            isDone = replica.renew(record, currentId, rewrites);
         }
         else if (lifetimes.isHidden(memory, entry) != TableRecord.isHidden(memory, record))
         {
@@ -256,7 +255,7 @@ public final class TableMaintenance
     private boolean undoTakeover(final int record)
     {
         final DisplacedEntries.Entry own = replica.remainingOwners().takenOverBy(TableRecord.entry(record));
-        return own != null && replica.undoTakeover(record, own, currentId, rewrites);
+        return own != null && replica.rewrite(record, own, currentId, rewrites);
     }
 
     /** Replaces a record whose owner has gone with the value of a local client. Returns true if it has done so. */
@@ -271,9 +270,7 @@ public final class TableMaintenance
         {
             displaced.dueUs = clock.nowUs() + DisplacedEntries.PAUSE_US;
         }
-        if ((displaced.dueUs <= clock.nowUs() || isUrgent) && replica.rewrite(
-            record, replica.displaced().view(displaced), 0, displaced.bytes.length, currentId, displaced.owner,
-            rewrites))
+        if ((displaced.dueUs <= clock.nowUs() || isUrgent) && replica.rewrite(record, displaced, currentId, rewrites))
         {
             return true;
         }

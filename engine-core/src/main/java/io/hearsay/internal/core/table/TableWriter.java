@@ -123,33 +123,30 @@ public final class TableWriter
         }
 
         final long version = EntryFlyweight.isWithdrawn(buffer, entry) ?
-            replica.withdrawalVersion(clientId, buffer, entry, nodeId) : nextVersion(buffer, entry);
+            replica.withdrawalVersion(clientId, buffer, entry, nodeId) : nextVersion(buffer, entry, nodeId);
         EntryFlyweight.stamp(buffer, entry, version, nodeId, replica.nextCounter(nodeId));
         return true;
     }
 
-    private long nextVersion(final DirectBuffer buffer, final int entry)
+    private long nextVersion(final DirectBuffer buffer, final int entry, final long nodeId)
     {
-        final long stored = replica.version(buffer, entry);
-        final int step = TableReplica.versionStep(buffer, entry);
-        long version = Math.max(replica.clock().wallUs(), stored + step);
+        final boolean isEphemeral = EntryFlyweight.isEphemeral(buffer, entry);
+        long version = replica.nextVersion(buffer, entry, nodeId);
         if (pendingVersion >= version && pendingKeyHash == EntryFlyweight.keyHash(buffer, entry, 0))
         {
-            version = pendingVersion + step;
+            version = isEphemeral ? EphemeralVersions.after(pendingVersion) : pendingVersion + 1;
         }
         // A client that restores an ephemeral entry supplies the previous version, so that later writes still win.
-        final long restored = EntryFlyweight.isEphemeral(buffer, entry) ? EntryFlyweight.version(buffer, entry) : 0;
+        final long restored = isEphemeral ? EntryFlyweight.version(buffer, entry) : 0;
         if (restored <= 0 || restored >= version)
         {
             return version;
         }
-        if (replica.isVacant(buffer, entry))
-        {
-            return Math.max(restored, stored) + 1;
-        }
 
-        // With its previous version, the value loses against a takeover, which this node then recognizes and undoes.
-        return stored == restored + 1 ? restored : restored + 1;
+        // If the value loses against a takeover, this node recognizes and undoes that by the previous version.
+        final long stored = replica.version(buffer, entry);
+        return stored > restored && !replica.isVacant(buffer, entry) ?
+            restored : EphemeralVersions.ofRewrite(restored, Math.max(restored, stored));
     }
 
     private boolean store(final long clientId, final DirectBuffer buffer, final int entry, final int length)

@@ -6,6 +6,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.table.TestReplica.SECOND_US;
@@ -34,6 +35,7 @@ class RemainingOwnersTest
         final UnsafeBuffer write = latest.putEphemeral(KEY, "latest");
         first.receive(write);
         observer.receive(write);
+        announce(first);
     }
 
     @Test
@@ -125,6 +127,84 @@ class RemainingOwnersTest
         latest.receive(first.putEphemeral(KEY, "again"));
         run(SECOND_US);
         assertEquals("again", latest.get(KEY));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void shouldEndOwnershipWithAWriteThatArrivesLate(final boolean isRemoval, final boolean hasTakenOver)
+    {
+        run(SECOND_US);
+        final UnsafeBuffer late = isRemoval ? other.remove(KEY) : other.put(KEY, "plain");
+        run(SECOND_US);
+        first.receive(latest.putEphemeral(KEY, "again"));
+        if (hasTakenOver)
+        {
+            first.receive(withdraw(latest));
+            run(SECOND_US);
+            assertEquals("first", first.get(KEY));
+        }
+
+        first.receive(late);
+        first.receive(withdraw(latest));
+        run(SECOND_US);
+        assertNull(first.get(KEY));
+    }
+
+    @Test
+    void shouldKeepOwnershipDespiteAnEarlierRemovalThatArrivesLate()
+    {
+        other.skewUs = -60 * SECOND_US;
+        run(SECOND_US);
+        first.receive(other.remove(KEY));
+        first.receive(withdraw(latest));
+        run(SECOND_US);
+        first.receive(other.remove(KEY));
+        run(SECOND_US);
+        assertEquals("first", first.get(KEY));
+    }
+
+    @Test
+    void shouldNotDateABusyKeyInTheFuture()
+    {
+        for (int i = 0; i < 100; i++)
+        {
+            final UnsafeBuffer write = latest.putEphemeral(KEY, "value " + i);
+            assertEquals(latest.wallUs(), EntryFlyweight.version(write, 0));
+            observer.receive(write);
+            assertEquals("value " + i, observer.get(KEY));
+        }
+    }
+
+    @Test
+    void shouldNotRelyOnAValueWhoseRetractionHasOvertakenItsRemoval()
+    {
+        observer.receive(first.putEphemeral("late", "first"));
+        run(SECOND_US);
+        final UnsafeBuffer removal = other.remove("late");
+        first.receive(removal);
+        announce(first);
+        run(SECOND_US);
+        observer.receive(latest.putEphemeral("late", "latest"));
+        observer.receive(removal);
+        run(RemainingOwners.MAX_HOLD_US);
+
+        observer.livePeers.remove(latest.id);
+        run(SECOND_US);
+        assertNull(observer.get("late"));
+    }
+
+    private void announce(final TestReplica owner)
+    {
+        final ClaimAnnouncer announcer = new ClaimAnnouncer(owner.table, () -> owner.id, () -> 0,
+            (buffer, offset, length) -> observer.receive(new UnsafeBuffer(buffer, offset, length)));
+        while (announcer.hasWork())
+        {
+            owner.cycle(() ->
+            {
+                announcer.announce();
+                return null;
+            });
+        }
     }
 
     private static UnsafeBuffer withdraw(final TestReplica owner)

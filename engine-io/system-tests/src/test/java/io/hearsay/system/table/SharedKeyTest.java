@@ -184,6 +184,22 @@ class SharedKeyTest extends SimulatedFixture
         List.of(a, b, observer).forEach(table -> assertNull(table.get(KEY)));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"b", "c"})
+    void shouldNotRevealAValueFromBeforeARemovalThatArrivesLate(final String receiver)
+    {
+        final Table<String> remover = join("d").table(TABLE);
+        get(b.putEphemeral(KEY, "old"));
+        link("d", receiver, SimulatedLink.LAN.withDelay(50_000_000, 50_000_000));
+        remover.remove(KEY);
+        simulation.run(ofMillis(10));
+        get(a.putEphemeral(KEY, "new"));
+        simulation.run(ofSeconds(1));
+
+        get(a.withdraw(KEY));
+        List.of(a, b, observer).forEach(table -> assertNull(table.get(KEY)));
+    }
+
     @Test
     void shouldRemoveTheKeyWhenAllOwnersAreKilled()
     {
@@ -261,6 +277,33 @@ class SharedKeyTest extends SimulatedFixture
 
         beAbsent(absence, () -> a.putEphemeral(KEY, "later"));
         assertTakenOver(List.of(a, b, observer), "later");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WITHDRAW", "CLOSE"})
+    void shouldReturnToTheLatestValueAfterSeveralTakeovers(final Departure departure)
+    {
+        final Map<String, Hearsay> others = Map.of("a", nodeA, "d", join("d"));
+        Stream.of("a", "d").forEach(name -> get(others.get(name).table(TABLE).putEphemeral(KEY, name)));
+        get(b.putEphemeral(KEY, "b"));
+        join("e");
+        breakLink("b", "e");
+
+        beAbsent(Absence.PARTITION, () -> depart(departure, observer.get(KEY), others.get(observer.get(KEY))));
+        assertTakenOver(List.of(b, observer), "b");
+    }
+
+    @Test
+    void shouldKeepTheLatestValueWhileAnEarlierOwnerFailsRepeatedly()
+    {
+        final Table<String> earliest = join("d").table(TABLE);
+        List.of(earliest, b).forEach(table -> get(table.putEphemeral(KEY, "earlier")));
+        get(a.putEphemeral(KEY, "a"));
+        for (int i = 0; i < 4; i++)
+        {
+            beAbsent(Absence.PARTITION, () -> assertEquals("earlier", b.get(KEY)));
+            assertTakenOver(List.of(a, b, observer), "a");
+        }
     }
 
     @Test

@@ -1,0 +1,45 @@
+package io.hearsay.internal.core.table;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Chooses the versions of ephemeral values, so that an owner can tell a later write from a <em>takeover</em>, in which
+ * another owner has written an earlier value again. A client's write has a multiple of {@link #STEP}, and each takeover
+ * adds 1. An entry has no field for this that 1.0.0 would accept.
+ */
+@NullMarked
+final class EphemeralVersions
+{
+    private static final long STEP = 8;
+
+    private EphemeralVersions()
+    {
+    }
+
+    /** Returns the lowest version of a client's write that exceeds a version. */
+    static long after(final long version)
+    {
+        return (version & -STEP) + STEP;
+    }
+
+    /**
+     * Returns the version of a client's write. This node's own write needs no higher version, because the counter
+     * decides, so a busy key does not run ahead of the clock.
+     */
+    static long ofWrite(final long clockUs, final long stored, final boolean isStoredOwn)
+    {
+        return Math.max(clockUs & -STEP, after(isStoredOwn ? stored - 1 : stored));
+    }
+
+    /** Returns true if nothing but takeovers and withdrawals can have followed a value, given the stored version. */
+    static boolean isLatest(final long own, final long stored)
+    {
+        return own == (stored & -STEP);
+    }
+
+    /** Returns the version with which a value replaces a stored entry again. Any later write still wins. */
+    static long ofRewrite(final long own, final long stored)
+    {
+        return isLatest(own, stored) ? after(stored) : stored + 1;
+    }
+}
