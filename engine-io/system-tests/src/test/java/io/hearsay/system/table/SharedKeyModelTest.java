@@ -44,6 +44,11 @@ class SharedKeyModelTest
         TestCluster.test(LongStream.of(seed), cluster -> new Run(cluster, new Random(seed)).run());
     }
 
+    private enum Operation
+    {
+        OWN, WITHDRAW, PUT, REMOVE
+    }
+
     private static final class Key
     {
         final String name;
@@ -90,12 +95,12 @@ class SharedKeyModelTest
         {
             NAMES.forEach(this::join);
             cluster.run(ofSeconds(4));
-            IntStream.range(0, 3 * KEY_COUNT).forEach(_ -> write(5, 0));
+            IntStream.range(0, 3 * KEY_COUNT).forEach(_ -> write(5, Operation.OWN));
             for (int step = 0; step < 8; step++)
             {
                 injectFault();
                 final int pauseMs = random.nextInt(10, 260);
-                IntStream.range(0, 40).forEach(_ -> write(pauseMs, random.nextInt(12)));
+                IntStream.range(0, 40).forEach(_ -> write(pauseMs, anyOperation()));
             }
 
             heal();
@@ -159,43 +164,42 @@ class SharedKeyModelTest
         }
 
         /** The pause lets the engine apply the write, so that the model has the order of the versions. */
-        private void write(final int pauseMs, final int kind)
+        private void write(final int pauseMs, final Operation operation)
         {
             final String name = anyName();
             if (!isPaused(name))
             {
-                write(name, keys.get(random.nextInt(KEY_COUNT)), kind);
+                write(name, keys.get(random.nextInt(KEY_COUNT)), operation);
             }
             cluster.run(ofMillis(pauseMs));
         }
 
-        private void write(final String name, final Key key, final int kind)
+        private void write(final String name, final Key key, final Operation operation)
         {
             final Table<String> table = nodes.get(name).table(TABLE);
             final String value = name + writeCount++;
-            final String operation = kind < 6 ? "own" : kind < 10 ? "withdraw" : kind == 10 ? "put" : "remove";
             key.history.add(operation + " " + value);
             switch (operation)
             {
-                case "own" ->
+                case OWN ->
                 {
                     table.putEphemeral(key.name, value);
                     key.valuesByOwner.put(name, value);
                     key.latestOwner = name;
                     key.plainValue = null;
                 }
-                case "withdraw" ->
+                case WITHDRAW ->
                 {
                     table.withdraw(key.name);
                     key.valuesByOwner.remove(name);
                 }
-                case "put" ->
+                case PUT ->
                 {
                     table.put(key.name, value);
                     key.valuesByOwner.clear();
                     key.plainValue = value;
                 }
-                default ->
+                case REMOVE ->
                 {
                     table.remove(key.name);
                     key.valuesByOwner.clear();
@@ -236,6 +240,17 @@ class SharedKeyModelTest
         private boolean isPaused(final String name)
         {
             return pausedUntilMs.getOrDefault(name, 0L) > cluster.clock().millis();
+        }
+
+        private Operation anyOperation()
+        {
+            return switch (random.nextInt(12))
+            {
+                case 6, 7, 8, 9 -> Operation.WITHDRAW;
+                case 10 -> Operation.PUT;
+                case 11 -> Operation.REMOVE;
+                default -> Operation.OWN;
+            };
         }
 
         private String anyName()
