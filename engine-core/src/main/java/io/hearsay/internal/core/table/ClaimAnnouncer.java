@@ -51,6 +51,7 @@ public final class ClaimAnnouncer
         {
             announcedCount = catchUpCount.getAsLong();
             remainingOwners.announceAll();
+            replica.onPeerCaughtUp();
         }
     }
 

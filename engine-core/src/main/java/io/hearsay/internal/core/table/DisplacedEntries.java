@@ -43,6 +43,9 @@ final class DisplacedEntries
         /** The table time until which the entry keeps a vacant key visible; see {@link RemainingOwners}. */
         long holdEndUs = Long.MAX_VALUE;
         boolean isQueued;
+
+        /** Is true once this node has seen a client's write that follows the entry. */
+        boolean isOutranked;
         private Entry next;
 
         private Entry(final Owner owner, final byte[] bytes, final long dueUs)

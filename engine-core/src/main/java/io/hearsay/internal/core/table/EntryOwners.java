@@ -99,6 +99,11 @@ final class EntryOwners
             TableRecord.digest(memory, record), EntryFlyweight.version(memory, TableRecord.entry(record)));
     }
 
+    boolean hasRewritten()
+    {
+        return !firstVersions.isEmpty();
+    }
+
     void onRewritten(final int record, final long firstVersion)
     {
         firstVersions.put(TableRecord.digest(memory, record), firstVersion);

@@ -4,13 +4,16 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Chooses the versions of ephemeral values, so that an owner can tell a later write from a <em>takeover</em>, in which
- * another owner has written an earlier value again. A client's write has a multiple of {@link #STEP}, and each takeover
- * adds 1. An entry has no field for this that 1.0.0 would accept.
+ * another owner has written an earlier value again. A client's write has a multiple of {@link #STEP}, and a takeover
+ * never has. An entry has no field for this that 1.0.0 would accept.
  */
 @NullMarked
 final class EphemeralVersions
 {
     private static final long STEP = 8;
+
+    /** The takeovers of one value span at most this many microseconds, about as much as clocks differ anyway. */
+    private static final long MAX_SPAN = 1_024 * STEP;
 
     private EphemeralVersions()
     {
@@ -32,14 +35,30 @@ final class EphemeralVersions
     }
 
     /** Returns true if nothing but takeovers and withdrawals can have followed a value, given the stored version. */
-    static boolean isLatest(final long own, final long stored)
+    static boolean isCertainlyLatest(final long own, final long stored)
     {
         return own == (stored & -STEP);
     }
 
-    /** Returns the version with which a value replaces a stored entry again. Any later write still wins. */
-    static long ofRewrite(final long own, final long stored)
+    /** Also accepts a long run of takeovers, which could as well have followed a slightly later write. */
+    static boolean mayBeLatest(final long own, final long stored)
     {
-        return isLatest(own, stored) ? after(stored) : stored + 1;
+        return isCertainlyLatest(own, stored) ||
+            own % STEP == 0 && isLastOfStep(stored) && own < stored && stored - own < MAX_SPAN;
+    }
+
+    /** Returns the version with which a value replaces a stored entry again. Any later write still wins. */
+    static long ofRewrite(final boolean isLatest, final long stored)
+    {
+        if (isLatest)
+        {
+            return after(stored);
+        }
+        return stored + (isLastOfStep(stored) ? STEP : 1);
+    }
+
+    private static boolean isLastOfStep(final long version)
+    {
+        return version % STEP == STEP - 1;
     }
 }

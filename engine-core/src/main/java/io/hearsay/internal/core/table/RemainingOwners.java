@@ -27,6 +27,13 @@ final class RemainingOwners
      */
     static final long MAX_HOLD_US = DisplacedEntries.PAUSE_US + 12_000_000;
 
+    /** No owner fails for its peers, and is taken over many times, this soon after its write. */
+    private static final long MIN_ABSENCE_US = 1_000_000;
+
+    /** Leaves a takeover enough of {@link #MAX_HOLD_US}, even if no sync succeeds. */
+    private static final long MAX_SYNC_WAIT_US = 5_000_000;
+    private static final long SYNCED = Long.MIN_VALUE;
+
     private final DirectBuffer memory;
     private final TableClock clock;
     private final EntryLifetimes lifetimes;
@@ -43,6 +50,7 @@ final class RemainingOwners
 
     /** Local entries, current or removed, for whose keys the other nodes may have an outdated claim. */
     private final ArrayDeque<Entry> unannounced = new ArrayDeque<>();
+    private long syncDeadlineUs = SYNCED;
 
     RemainingOwners(
         final DirectBuffer memory, final TableClock clock, final EntryLifetimes lifetimes, final long hashSeed)
@@ -143,16 +151,16 @@ final class RemainingOwners
         claims.removeAll(buffer, entry);
     }
 
-    /** Forgets the values that precede an entry which ends all ownership. Announced claims await their retractions. */
-    void removeBefore(final DirectBuffer buffer, final int entry)
+    /** Forgets the values of an entry's key that precede a version. Announced claims await their retractions. */
+    void removeBefore(final long version, final DirectBuffer buffer, final int entry)
     {
-        removeBefore(local, buffer, entry);
-        removeBefore(claims, buffer, entry);
+        removeBefore(local, version, buffer, entry);
+        removeBefore(claims, version, buffer, entry);
     }
 
-    private static void removeBefore(final DisplacedEntries entries, final DirectBuffer buffer, final int entry)
+    private static void removeBefore(
+        final DisplacedEntries entries, final long version, final DirectBuffer buffer, final int entry)
     {
-        final long version = EntryFlyweight.version(buffer, entry);
         for (Entry each = entries.find(buffer, entry); each != null; each = entries.next(each, buffer, entry))
         {
             if (each.firstVersion > TableReplica.LOSING_VERSION && each.firstVersion < version)
@@ -165,10 +173,30 @@ final class RemainingOwners
     /** Drops the claims of a writer, some of whose broadcasts this node will never receive. */
     void onGap(final long writer)
     {
+        awaitSync();
         if (claimants.remove(writer) != claimants.missingValue())
         {
             drop(writer);
         }
+    }
+
+    /** Delays the takeovers until the next sync, which may show that the local values have been removed. */
+    void awaitSync()
+    {
+        if (syncDeadlineUs == SYNCED)
+        {
+            syncDeadlineUs = clock.nowUs() + MAX_SYNC_WAIT_US;
+        }
+    }
+
+    void onSynced()
+    {
+        syncDeadlineUs = SYNCED;
+    }
+
+    boolean isAwaitingSync()
+    {
+        return clock.nowUs() < syncDeadlineUs;
     }
 
     /** Drops the claims of nodes that have gone. Any other node may return without knowing that it was absent. */
@@ -238,14 +266,32 @@ final class RemainingOwners
     @Nullable Entry takenOverBy(final int entry)
     {
         final Entry own = local.find(memory, entry);
-        if (own == null)
-        {
-            return null;
-        }
-
-        final long version = EntryFlyweight.version(local.view(own), 0);
         final long stored = EntryFlyweight.version(memory, entry);
-        return stored > version && EphemeralVersions.isLatest(version, stored) ? own : null;
+        return own != null && stored > versionOf(own) && isLatest(own, stored) ? own : null;
+    }
+
+    /** Returns true if no client has written after a local value, given the stored version. */
+    boolean isLatest(final Entry own, final long stored)
+    {
+        return !own.isOutranked && EphemeralVersions.mayBeLatest(versionOf(own), stored);
+    }
+
+    /** Notes the local values after which a client has written, given the new entry for their key. */
+    void onReplaced(final DirectBuffer buffer, final int entry)
+    {
+        final long stored = EntryFlyweight.version(buffer, entry);
+        for (Entry each = local.find(buffer, entry); each != null; each = local.next(each, buffer, entry))
+        {
+            // A write of 1.0.0 can have any version, and so look like a long run of takeovers.
+            final long own = versionOf(each);
+            each.isOutranked |= clock.wallUs() - own < MIN_ABSENCE_US ?
+                !EphemeralVersions.isCertainlyLatest(own, stored) : !EphemeralVersions.mayBeLatest(own, stored);
+        }
+    }
+
+    private long versionOf(final Entry own)
+    {
+        return EntryFlyweight.version(local.view(own), 0);
     }
 
     /** Returns true if a stored entry is a stand-in that shows another value than that of the key's successor. */

@@ -21,6 +21,7 @@ final class StagedEntry
     static final int ENTRY = Long.BYTES;
 
     private static final int HASH_COST_PER_BYTE = 2;
+    private static final int HASHED_KEY_LENGTH = 16;
 
     private final WorkBudget budget;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1_024);
@@ -109,6 +110,17 @@ final class StagedEntry
         computeDigest();
     }
 
+    /** Creates a tombstone in a table, whose key is a hash of an entry's table and key. It must then be stamped. */
+    void copyAsHashedKey(final byte[] table, final DirectBuffer source, final int offset)
+    {
+        final int keyLength = EntryFlyweight.keyEnd(source, offset) - EntryFlyweight.NAME_LENGTH_OFFSET;
+        budget.spend(WorkBudget.RECORD + HASH_COST_PER_BYTE * keyLength);
+        buffer.putBytes(ENTRY, source, offset + EntryFlyweight.NAME_LENGTH_OFFSET, keyLength);
+        sha256.update(buffer.byteArray(), ENTRY, keyLength);
+        finishHash();
+        length = EntryFlyweight.put(buffer, ENTRY, EntryFlyweight.REMOVED, table, hash, 0, HASHED_KEY_LENGTH) - ENTRY;
+    }
+
     void stamp(final long version, final long writer, final long counter)
     {
         EntryFlyweight.stamp(buffer, ENTRY, version, writer, counter);
@@ -134,6 +146,12 @@ final class StagedEntry
             start = EntryFlyweight.valueOffset(buffer, ENTRY);
         }
         sha256.update(buffer.byteArray(), ENTRY + start, length - start);
+        finishHash();
+        buffer.putLong(0, hash.getLong(0, BIG_ENDIAN));
+    }
+
+    private void finishHash()
+    {
         try
         {
             sha256.digest(hash.byteArray(), 0, hash.capacity());
@@ -142,6 +160,5 @@ final class StagedEntry
         {
             throw new IllegalStateException(ex);
         }
-        buffer.putLong(0, hash.getLong(0, BIG_ENDIAN));
     }
 }

@@ -191,6 +191,7 @@ public final class TableMaintenance
     {
         final int entry = TableRecord.entry(record);
         budget.spend(REVIEW_COST);
+        replica.applyEndMarker(record);
         final boolean isExpired = lifetimes.isExpired(memory, entry);
         final WriterState writer = replica.vector().find(EntryFlyweight.writer(memory, entry));
         final boolean isEphemeral = EntryFlyweight.isEphemeral(memory, entry);
@@ -270,7 +271,8 @@ public final class TableMaintenance
         {
             displaced.dueUs = clock.nowUs() + DisplacedEntries.PAUSE_US;
         }
-        if ((displaced.dueUs <= clock.nowUs() || isUrgent) && replica.rewrite(record, displaced, currentId, rewrites))
+        final boolean isDue = displaced.dueUs <= clock.nowUs() && !replica.remainingOwners().isAwaitingSync();
+        if ((isDue || isUrgent) && replica.rewrite(record, displaced, currentId, rewrites))
         {
             return true;
         }

@@ -145,8 +145,13 @@ public final class TableWriter
 
         // If the value loses against a takeover, this node recognizes and undoes that by the previous version.
         final long stored = replica.version(buffer, entry);
-        return stored > restored && !replica.isVacant(buffer, entry) ?
-            restored : EphemeralVersions.ofRewrite(restored, Math.max(restored, stored));
+        if (stored > restored && (!replica.isVacant(buffer, entry) || replica.endedVersion(buffer, entry) > restored))
+        {
+            return restored;
+        }
+
+        final long highest = Math.max(restored, stored);
+        return EphemeralVersions.ofRewrite(EphemeralVersions.mayBeLatest(restored, highest), highest);
     }
 
     private boolean store(final long clientId, final DirectBuffer buffer, final int entry, final int length)

@@ -406,6 +406,29 @@ class AttachedTableTest extends PollingFixture
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void shouldNotRestoreAValueWhoseRemovalHasBeenOverwritten(final boolean isKilled, final boolean withdrawsMeanwhile)
+    {
+        final Hearsay service = service("service");
+        get(service.table(TABLE).putEphemeral("shared", "old"));
+        restartInIsolation(isKilled);
+        remote.remove("shared");
+        remote.putEphemeral("shared", "new");
+        if (withdrawsMeanwhile)
+        {
+            remote.withdraw("shared");
+        }
+        simulation.run(ofSeconds(1));
+        recover(service);
+        simulation.run(ofSeconds(5));
+
+        get(remote.withdraw("shared"));
+        simulation.run(ofSeconds(5));
+        assertNull(remote.get("shared"));
+        assertNull(service.table(TABLE).get("shared"));
+    }
+
     @Test
     void shouldRestoreEntriesWhenNoReplicaHasSurvived()
     {

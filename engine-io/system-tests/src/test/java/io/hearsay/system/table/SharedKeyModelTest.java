@@ -101,6 +101,10 @@ class SharedKeyModelTest
                 injectFault();
                 final int pauseMs = random.nextInt(10, 260);
                 IntStream.range(0, 40).forEach(_ -> write(pauseMs, anyOperation()));
+                if (random.nextBoolean())
+                {
+                    overrunTheLogs();
+                }
             }
 
             heal();
@@ -118,7 +122,7 @@ class SharedKeyModelTest
 
         private void join(final String name)
         {
-            nodes.put(name, cluster.join(name));
+            nodes.put(name, cluster.start(name, () -> Hearsay.builder().option("hearsay.logLength", "256k").build().start()));
             nodes.get(name).table(TABLE).watch(change ->
             {
                 changeCount++;
@@ -153,6 +157,17 @@ class SharedKeyModelTest
             else
             {
                 heal();
+            }
+        }
+
+        /** Turns the writes that a member has yet to receive into a gap. */
+        private void overrunTheLogs()
+        {
+            for (int i = 0; i < 40; i++)
+            {
+                NAMES.stream().filter(name -> !isPaused(name))
+                    .forEach(name -> nodes.get(name).table("bulk").put(name, "v".repeat(8_000)));
+                cluster.run(ofMillis(5));
             }
         }
 

@@ -18,12 +18,14 @@ import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -200,6 +202,36 @@ class SharedKeyTest extends SimulatedFixture
         List.of(a, b, observer).forEach(table -> assertNull(table.get(KEY)));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "PARTITION, true, true", "PARTITION, true, false", "PARTITION, false, true", "PARTITION, false, false",
+        "PAUSE, true, true", "PAUSE, false, false"})
+    void shouldNotRevealAValueWhoseOwnerHasLostItsRemovalInAGap(
+        final Absence absence, final boolean isRemoval, final boolean withdrawsMeanwhile)
+    {
+        final Hearsay remover = join("d");
+        get(b.putEphemeral(KEY, "old"));
+        final List<String> values = new ArrayList<>();
+        beAbsent(absence, () ->
+        {
+            get(isRemoval ? remover.table(TABLE).remove(KEY) : remover.table(TABLE).put(KEY, "plain"));
+            observer.watch(change -> values.add(change.newValue()));
+            get(a.putEphemeral(KEY, "new"));
+            if (withdrawsMeanwhile)
+            {
+                get(a.withdraw(KEY));
+            }
+            IntStream.range(0, 5_000).forEach(_ -> remover.table("bulk").put("key", "v".repeat(4_000)));
+        });
+        simulation.run(ofSeconds(15));
+        assertTrue(GossipEngine.of(nodeB).counter("gaps-declared") > 0);
+
+        get(a.withdraw(KEY));
+        simulation.run(ofSeconds(5));
+        List.of(a, b, observer).forEach(table -> assertNull(table.get(KEY)));
+        assertFalse(values.contains("old"), values::toString);
+    }
+
     @Test
     void shouldRemoveTheKeyWhenAllOwnersAreKilled()
     {
@@ -291,6 +323,28 @@ class SharedKeyTest extends SimulatedFixture
 
         beAbsent(Absence.PARTITION, () -> depart(departure, observer.get(KEY), others.get(observer.get(KEY))));
         assertTakenOver(List.of(b, observer), "b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {6, 7, 8, 17})
+    void shouldReturnToTheLatestValueAfterManyTakeovers(final int count)
+    {
+        final Map<String, Table<String>> owners = new HashMap<>();
+        IntStream.range(0, count).forEach(i -> owners.put("owner-" + i, join("owner-" + i).table(TABLE)));
+        simulation.run(ofSeconds(2));
+        owners.forEach((name, table) -> table.putEphemeral(KEY, name));
+        simulation.run(ofMillis(1));
+        get(b.putEphemeral(KEY, "b"));
+        simulation.run(ofSeconds(2));
+
+        host("b").suspend(ofSeconds(15 + 2 * count));
+        simulation.run(ofSeconds(12));
+        while (owners.size() > 1)
+        {
+            get(owners.remove(observer.get(KEY)).withdraw(KEY));
+            simulation.run(ofSeconds(2));
+        }
+        assertTakenOver(List.of(a, b, observer), "b");
     }
 
     @Test
