@@ -42,6 +42,9 @@ final class DisplacedEntries
 
         /** The table time until which the entry keeps a vacant key visible; see {@link RemainingOwners}. */
         long holdEndUs = Long.MAX_VALUE;
+
+        /** The table time before which a claim does not count, because its retraction may be in flight. */
+        long suspendedUs = Long.MIN_VALUE;
         boolean isQueued;
 
         /** Is true once this node has seen a client's write that follows the entry. */

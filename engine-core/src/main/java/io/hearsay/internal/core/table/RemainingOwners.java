@@ -103,7 +103,7 @@ final class RemainingOwners
         }
     }
 
-    /** Ends the claim of a node that has broadcast a withdrawal, and all claims if a write ends all ownership. */
+    /** Ends the claim of a node that has broadcast a withdrawal, and suspends all if a write ends all ownership. */
     void onBroadcast(final DirectBuffer buffer, final int entry, final int old, final boolean wins)
     {
         // A node's claim for another of its clients remains when the client of the stored value withdraws it.
@@ -111,7 +111,7 @@ final class RemainingOwners
             EntryFlyweight.writer(memory, TableRecord.entry(old)) == EntryFlyweight.writer(buffer, entry);
         if (wins && !EntryFlyweight.keepsOwners(buffer, entry))
         {
-            claims.removeAll(buffer, entry);
+            suspendClaims(buffer, entry);
         }
         else if (EntryFlyweight.isWithdrawn(buffer, entry) && !keepsClaim)
         {
@@ -144,11 +144,41 @@ final class RemainingOwners
         }
     }
 
-    /** Forgets all owners of a key. */
+    /** Forgets the local owners of a key, and suspends the others. */
     void removeAll(final DirectBuffer buffer, final int entry)
     {
         local.removeAll(buffer, entry);
-        claims.removeAll(buffer, entry);
+        suspendClaims(buffer, entry);
+    }
+
+    /**
+     * Handles a stored entry that ends all ownership. An announced claim has no version, so it may as well belong to a
+     * later value. It counts again unless its writer retracts it soon.
+     */
+    void suspendClaims(final DirectBuffer buffer, final int entry)
+    {
+        for (Entry each = claims.find(buffer, entry); each != null; each = claims.next(each, buffer, entry))
+        {
+            if (each.firstVersion == TableReplica.LOSING_VERSION)
+            {
+                each.suspendedUs = clock.nowUs() + DisplacedEntries.PAUSE_US;
+            }
+            else
+            {
+                claims.unlink(each, buffer, entry);
+            }
+        }
+    }
+
+    /** Returns the table time at which a suspended claim for a key next counts again, or the maximum value. */
+    long resumeUs(final DirectBuffer buffer, final int entry)
+    {
+        long timeUs = Long.MAX_VALUE;
+        for (Entry each = claims.find(buffer, entry); each != null; each = claims.next(each, buffer, entry))
+        {
+            timeUs = each.suspendedUs > clock.nowUs() ? Math.min(timeUs, each.suspendedUs) : timeUs;
+        }
+        return timeUs;
     }
 
     /** Forgets the values of an entry's key that precede a version. Announced claims await their retractions. */
@@ -254,7 +284,8 @@ final class RemainingOwners
         }
         for (Entry each = claims.find(buffer, entry); each != null; each = claims.next(each, buffer, entry))
         {
-            if (lifetimes.isAlive(writerOf(each)) && Math.min(each.holdEndUs, each.dueUs) > clock.nowUs())
+            if (lifetimes.isAlive(writerOf(each)) && each.suspendedUs <= clock.nowUs() &&
+                Math.min(each.holdEndUs, each.dueUs) > clock.nowUs())
             {
                 return each;
             }

@@ -119,6 +119,33 @@ class RemainingOwnersTest
         assertEquals(storedLength, observer.table.usedLength());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepAClaimThatOvertakesTheWritesBeforeIt(final boolean overtakesRemoval)
+    {
+        run(SECOND_US);
+        final UnsafeBuffer removal = other.remove(KEY);
+        List.of(first, latest).forEach(owner -> owner.receive(removal));
+        if (!overtakesRemoval)
+        {
+            observer.receive(removal);
+        }
+        run(SECOND_US);
+        latest.receive(first.putEphemeral(KEY, "first again"));
+        final UnsafeBuffer write = latest.putEphemeral(KEY, "latest again");
+        first.receive(write);
+        announce(first);
+        if (overtakesRemoval)
+        {
+            observer.receive(removal);
+        }
+        observer.receive(write);
+        run(DisplacedEntries.PAUSE_US);
+
+        observer.receive(withdraw(latest));
+        assertEquals("first again", observer.get(KEY));
+    }
+
     @Test
     void shouldNotMistakeAWriteFromASlowClockForATakeover()
     {
