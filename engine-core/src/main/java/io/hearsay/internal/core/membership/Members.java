@@ -173,6 +173,12 @@ public final class Members
         return missing.longestAbsenceNs();
     }
 
+    /** Returns the longest absence of a member that has left, and whose attached clients may return, or 0. */
+    public long longestLeaveNs()
+    {
+        return missing.longestLeaveNs();
+    }
+
     /** Returns true if a member is not known to have ended, and has recently been live for any node. */
     public boolean mayBeRunning(final long id)
     {

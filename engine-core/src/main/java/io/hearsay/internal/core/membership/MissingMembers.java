@@ -117,6 +117,22 @@ final class MissingMembers
         return longestNs;
     }
 
+    /** Returns the longest absence of a listed member that has left, or 0. */
+    long longestLeaveNs()
+    {
+        long longestNs = 0;
+        final List<KnownMember> members = registry.all();
+        for (int i = 0; i < members.size(); i++)
+        {
+            final long absenceNs = Math.max(1, members.get(i).absenceNs(clock.nowNs()));
+            if (members.get(i).state() == State.LEFT && absenceNs < Members.LISTED_NS)
+            {
+                longestNs = Math.max(longestNs, absenceNs);
+            }
+        }
+        return longestNs;
+    }
+
     /** Returns true if the list has changed. Only a complete list shows that an address has been removed. */
     boolean onDiscovery(final Set<String> addresses, final boolean isComplete)
     {

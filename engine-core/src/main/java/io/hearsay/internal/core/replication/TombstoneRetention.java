@@ -30,6 +30,7 @@ public final class TombstoneRetention
     private final TableReplica table;
     private final List<Peer> livePeers;
     private final LongSupplier absenceNs;
+    private final LongSupplier leaveNs;
     private final long periodNs;
 
     /** The lowest version that a write may have which has not arrived, as seen in this and the previous period. */
@@ -41,9 +42,12 @@ public final class TombstoneRetention
 
     /**
      * @param absenceNs returns the longest absence of a member that may return with writes, or 0.
+     * @param leaveNs returns the longest absence of a member that has left, or 0. Its attached clients may restore
+     *     their ephemeral entries, but few members have any, so a lack of space for their sake is not reported.
      */
     public TombstoneRetention(
-        final Env env, final TableReplica table, final List<Peer> livePeers, final LongSupplier absenceNs)
+        final Env env, final TableReplica table, final List<Peer> livePeers, final LongSupplier absenceNs,
+        final LongSupplier leaveNs)
     {
         clock = env.clock();
         counters = env.counters();
@@ -51,6 +55,7 @@ public final class TombstoneRetention
         this.table = table;
         this.livePeers = livePeers;
         this.absenceNs = absenceNs;
+        this.leaveNs = leaveNs;
         periodNs = 2 * env.settings().get(EngineOption.PEER_TIMEOUT);
     }
 
@@ -82,6 +87,8 @@ public final class TombstoneRetention
         {
             disturbanceEndNs = nowNs + 2 * periodNs;
         }
+        final long leftNs = leaveNs.getAsLong();
+        table.spareTombstones(leftNs == 0 ? Long.MAX_VALUE : clock.nowUs() - (leftNs + periodNs) / 1_000);
         table.keepTombstones(keptVersion(), nowNs < disturbanceEndNs);
         if (nowNs < disturbanceEndNs && table.pollEarlyPurge())
         {

@@ -429,6 +429,34 @@ class AttachedTableTest extends PollingFixture
         assertNull(service.table(TABLE).get("shared"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotRestoreAValueAfterManyOtherRemovals(final boolean isKilled)
+    {
+        final Hearsay service = service("service");
+        get(service.table(TABLE).putEphemeral("own", "up"));
+        if (isKilled)
+        {
+            kill(engine);
+        }
+        else
+        {
+            close(engine);
+        }
+        get(remote.remove("own"));
+        simulation.run(ofSeconds(60));
+        for (int i = 0; i < 40_000; i++)
+        {
+            remote.put("session-" + i, "x".repeat(900));
+            remote.remove("session-" + i);
+        }
+
+        startEngine();
+        recover(service);
+        simulation.run(ofSeconds(5));
+        assertEquals(Map.of("fixed", "1"), remote.entries(""));
+    }
+
     @Test
     void shouldRestoreEntriesWhenNoReplicaHasSurvived()
     {
