@@ -176,7 +176,10 @@ final class RemainingOwners
         long timeUs = Long.MAX_VALUE;
         for (Entry each = claims.find(buffer, entry); each != null; each = claims.next(each, buffer, entry))
         {
-            timeUs = each.suspendedUs > clock.nowUs() ? Math.min(timeUs, each.suspendedUs) : timeUs;
+            if (each.suspendedUs > clock.nowUs())
+            {
+                timeUs = Math.min(timeUs, each.suspendedUs);
+            }
         }
         return timeUs;
     }

@@ -122,7 +122,8 @@ class SharedKeyModelTest
 
         private void join(final String name)
         {
-            nodes.put(name, cluster.start(name, () -> Hearsay.builder().option("hearsay.logLength", "256k").build().start()));
+            nodes.put(
+                name, cluster.start(name, () -> Hearsay.builder().option("hearsay.logLength", "256k").build().start()));
             nodes.get(name).table(TABLE).watch(change ->
             {
                 changeCount++;
