@@ -17,6 +17,9 @@ public interface EndpointRegistry
     /** Announces that the members that are missing now are permanently gone. */
     void forgetMissingMembers();
 
+    /** Announces that a client may restore its ephemeral entries after this node has left. */
+    void announceAttachedClient();
+
     /** Returns true while the latest change has yet to enter the broadcast stream. */
     boolean isAnnouncing();
 }

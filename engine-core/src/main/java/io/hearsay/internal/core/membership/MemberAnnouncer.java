@@ -38,6 +38,7 @@ final class MemberAnnouncer implements EndpointRegistry
     private boolean isMinority;
     private boolean awaitsSeeds;
     private boolean hasPartialTables;
+    private boolean hasAttachedClient;
     private long forgottenMs;
     private long changedNs = CycleClock.NEVER;
 
@@ -136,6 +137,16 @@ final class MemberAnnouncer implements EndpointRegistry
     }
 
     @Override
+    public void announceAttachedClient()
+    {
+        if (!hasAttachedClient)
+        {
+            hasAttachedClient = true;
+            replace(entry);
+        }
+    }
+
+    @Override
     public boolean isAnnouncing()
     {
         return needsReceipt && !isLeaving;
@@ -218,6 +229,10 @@ final class MemberAnnouncer implements EndpointRegistry
         if (hasPartialTables)
         {
             result = result.with(MemberEntry.TABLES, "partial");
+        }
+        if (hasAttachedClient)
+        {
+            result = result.with(MemberEntry.ATTACHED, "true");
         }
         return forgottenMs == 0 ? result : result.with(MemberEntry.FORGOTTEN, Long.toString(forgottenMs));
     }

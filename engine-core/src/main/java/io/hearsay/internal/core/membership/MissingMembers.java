@@ -117,15 +117,17 @@ final class MissingMembers
         return longestNs;
     }
 
-    /** Returns the longest absence of a listed member that has left, or 0. */
+    /** Returns the longest absence of a listed member that has left, and whose attached clients may return, or 0. */
     long longestLeaveNs()
     {
         long longestNs = 0;
         final List<KnownMember> members = registry.all();
         for (int i = 0; i < members.size(); i++)
         {
-            final long absenceNs = Math.max(1, members.get(i).absenceNs(clock.nowNs()));
-            if (members.get(i).state() == State.LEFT && absenceNs < Members.LISTED_NS)
+            final KnownMember member = members.get(i);
+            final long absenceNs = Math.max(1, member.absenceNs(clock.nowNs()));
+            if (member.state() == State.LEFT && absenceNs < Members.LISTED_NS &&
+                member.entry().is(MemberEntry.ATTACHED))
             {
                 longestNs = Math.max(longestNs, absenceNs);
             }

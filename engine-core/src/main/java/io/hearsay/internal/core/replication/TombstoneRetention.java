@@ -42,8 +42,8 @@ public final class TombstoneRetention
 
     /**
      * @param absenceNs returns the longest absence of a member that may return with writes, or 0.
-     * @param leaveNs returns the longest absence of a member that has left, or 0. Its attached clients may restore
-     *     their ephemeral entries, but few members have any, so a lack of space for their sake is not reported.
+     * @param leaveNs returns the longest absence of a member that has left, but whose clients may restore their
+     *     ephemeral entries, or 0. They have often ended too, so a lack of space for their sake is not reported.
      */
     public TombstoneRetention(
         final Env env, final TableReplica table, final List<Peer> livePeers, final LongSupplier absenceNs,

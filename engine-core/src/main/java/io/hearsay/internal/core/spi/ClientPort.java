@@ -65,6 +65,12 @@ public interface ClientPort
         return false;
     }
 
+    /** Returns true if the client restores its ephemeral entries through the next engine when this one has stopped. */
+    default boolean outlivesEngine()
+    {
+        return false;
+    }
+
     /** Returns true if the client never causes back pressure, and skips messages with a gap instead. */
     default boolean skipsWhenSlow()
     {

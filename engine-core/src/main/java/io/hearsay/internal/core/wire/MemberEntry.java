@@ -78,6 +78,9 @@ public record MemberEntry(Map<String, String> attributes)
     /** Is <code>true</code> while a seed must not start a cluster, because too few of its seeds respond. */
     public static final String AWAITS_SEEDS = "awaits-seeds";
 
+    /** Is <code>true</code> once the member has had a client that can outlive it. */
+    public static final String ATTACHED = "attached";
+
     /** The latest time at which the member was told to forget the missing members, in milliseconds since the epoch. */
     public static final String FORGOTTEN = "forgotten";
 

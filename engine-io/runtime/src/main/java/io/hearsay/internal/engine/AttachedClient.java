@@ -137,6 +137,12 @@ final class AttachedClient implements ClientPort
     }
 
     @Override
+    public boolean outlivesEngine()
+    {
+        return file.has(ClientFileDescriptor.FLAG_OUTLIVES_ENGINE);
+    }
+
+    @Override
     public boolean tracksJournal()
     {
         return file.has(ClientFileDescriptor.FLAG_THREE_RINGS); // These are the clients of the typed API.

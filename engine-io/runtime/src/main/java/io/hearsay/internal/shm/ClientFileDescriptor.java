@@ -185,6 +185,9 @@ public final class ClientFileDescriptor
     /** The flag that a client sets if it has separate publication rings for topics and point-to-point messages. */
     public static final int FLAG_THREE_RINGS = 32;
 
+    /** The flag that a client sets if it attaches to the next engine when this one has stopped. */
+    public static final int FLAG_OUTLIVES_ENGINE = 64;
+
     /** The state of a client whose attach command the engine has not yet processed. */
     public static final int STATE_NEW = 0;
     public static final int STATE_ATTACHED = 1;

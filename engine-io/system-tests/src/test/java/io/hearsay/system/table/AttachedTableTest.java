@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import io.hearsay.Hearsay;
+import io.hearsay.Member;
 import io.hearsay.NotConfirmedException;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.Table;
@@ -20,6 +21,8 @@ import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.core.testing.Allocation;
+import io.hearsay.internal.core.wire.MemberEntry;
+import io.hearsay.internal.member.MemberSnapshot;
 import io.hearsay.internal.node.Node;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.system.fixture.PollingFixture;
@@ -455,6 +458,19 @@ class AttachedTableTest extends PollingFixture
         recover(service);
         simulation.run(ofSeconds(5));
         assertEquals(Map.of("fixed", "1"), remote.entries(""));
+    }
+
+    /** The removed keys fill the store of every node, and each joining node copies them. */
+    @Test
+    void shouldAskToKeepRemovalsOnlyForAnEngineWithAttachedProcesses()
+    {
+        service("service");
+        simulation.run(ofSeconds(1));
+        final Hearsay late = build("late", context -> context).start();
+        await(() -> late.state() == Hearsay.State.RUNNING && late.members().size() == 3, "the join");
+
+        assertEquals(List.of("engine-1"), late.members().stream()
+            .filter(member -> ((MemberSnapshot)member).entry().is(MemberEntry.ATTACHED)).map(Member::name).toList());
     }
 
     @Test

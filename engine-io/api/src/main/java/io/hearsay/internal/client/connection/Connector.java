@@ -68,9 +68,10 @@ final class Connector
         final Host host,
         final boolean isNode)
     {
-        flags = AttachOptions.flags(context) | (isNode ? ClientFileDescriptor.FLAG_THREE_RINGS : 0);
         this.preferred = preferred;
         followsEngineRestarts = preferred == null || !isNode;
+        flags = AttachOptions.flags(context) | (isNode ? ClientFileDescriptor.FLAG_THREE_RINGS : 0) |
+            (followsEngineRestarts && context.reattach() ? ClientFileDescriptor.FLAG_OUTLIVES_ENGINE : 0);
         this.directory = directory;
         this.context = context;
         this.host = host;
