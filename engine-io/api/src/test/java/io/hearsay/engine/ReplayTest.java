@@ -257,7 +257,7 @@ class ReplayTest
         publish(COUNT);
         final GossipClient client = connect(tailingContext());
         receive(client, COUNT / 2);
-        awaitJournaled(COUNT);
+        awaitAllReplayable();
         for (int incarnation = 0; incarnation < 5; incarnation++)
         {
             final long nodeId = client.nodeId();
@@ -267,10 +267,10 @@ class ReplayTest
             publish(COUNT);
             receive(client, published.get() - COUNT / 2);
             Await.until(() -> client.isConnected() && client.nodeId() != nodeId, "the next engine");
-            awaitJournaled(COUNT); // The messages of different clients are not ordered.
+            awaitAllReplayable(); // The messages of different clients are not ordered.
             final UnsafeBuffer message = message(published.getAndIncrement());
             assertTrue(client.offer(message, 0, Long.BYTES) > 0);
-            awaitJournaled(COUNT + 1);
+            awaitAllReplayable();
         }
         receive(client, published.get());
         Await.until(() -> isAtEnd(client), "the replay to catch up");
@@ -471,6 +471,19 @@ class ReplayTest
             () -> engine.counter("journal-appended") == count + TestEngines.STARTUP_MESSAGES,
             "all messages to be journaled");
         TestEngines.awaitWritten(directory.resolve("journal"), count + TestEngines.STARTUP_MESSAGES);
+    }
+
+    /** The engine's counter also includes a member record, unless a reattaching client has preceded the first one. */
+    private void awaitAllReplayable()
+    {
+        try (GossipClient reader =
+            GossipClient.attach(engine.directory(), new ClientContext().history(History.inJournal())))
+        {
+            final long[] count = {0};
+            Await.until(
+                () -> reader.poll((_, _, _, _) -> count[0]++, COUNT) == 0 && count[0] == published.get(),
+                "all messages to be replayable");
+        }
     }
 
     private static ClientContext tailingContext()
