@@ -2,6 +2,7 @@ package io.hearsay.internal.net;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
@@ -27,6 +28,8 @@ final class WatchFixture implements AutoCloseable
 {
     static final int FIN = -1;
     static final int RESET = -2;
+
+    private static final int MAX_BIND_ATTEMPTS = 8;
 
     final CachedNanoClock clock = new CachedNanoClock();
     final byte[] request;
@@ -59,15 +62,47 @@ final class WatchFixture implements AutoCloseable
             }
             else
             {
-                final UdpTransport udp = UdpTransport.bind(bind, new Settings(), counters, errors::add, 1, clock);
-                if (isEnabled)
-                {
-                    udp.enableWatching();
-                    udp.openWatchPort();
-                }
+                final UdpTransport udp = isEnabled ? bindWatchable(bind) : bindUdp(bind);
                 transport = udp;
                 address = udp.localAddress();
                 changeAddress = udp::onLocalAddressChanged;
+            }
+        }
+
+        private UdpTransport bindUdp(final String bind)
+        {
+            return UdpTransport.bind(bind, new Settings(), counters, errors::add, 1, clock);
+        }
+
+        /** Another process can take the TCP port after the transport has selected its number. */
+        private UdpTransport bindWatchable(final String bind) throws IOException
+        {
+            for (int attempt = 1; attempt < MAX_BIND_ATTEMPTS && bind.endsWith(":0"); attempt++)
+            {
+                try
+                {
+                    return openWatchPort(bindUdp(bind));
+                }
+                catch (final BindException ignore)
+                {
+                    // The next attempt gets another port.
+                }
+            }
+            return openWatchPort(bindUdp(bind));
+        }
+
+        private static UdpTransport openWatchPort(final UdpTransport udp) throws IOException
+        {
+            try
+            {
+                udp.enableWatching();
+                udp.openWatchPort();
+                return udp;
+            }
+            catch (final IOException ex)
+            {
+                udp.close();
+                throw ex;
             }
         }
 
