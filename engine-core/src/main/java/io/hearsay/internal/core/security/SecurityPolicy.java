@@ -25,7 +25,7 @@ public interface SecurityPolicy
     /** Sees each valid packet of a session first. Returns true if the packet must not make its sender a peer. */
     boolean intercept(int address, DirectBuffer buffer, int packet);
 
-    /** Returns true while this starting node has a session with a node that may be about to become a peer. */
+    /** Returns true while this starting node may be about to gain a peer through a handshake. */
     boolean isAdmitting();
 
     /** Records that a node has become a peer. */

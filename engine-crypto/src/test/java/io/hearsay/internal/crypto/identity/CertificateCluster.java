@@ -41,6 +41,9 @@ final class CertificateCluster implements AutoCloseable
 
     Algorithm algorithm = Algorithm.AES_256_OCB;
 
+    /** The time after its start for which the handshake thread of each further node makes no progress. */
+    long warmUpNs;
+
     private final Path directory;
     private final Random random;
     private final PacketProtection outsider;
@@ -82,8 +85,8 @@ final class CertificateCluster implements AutoCloseable
         {
             final TestNode member = new TestNode(files, TestNode.ANY, "", null, clock, new Random(seed),
                 new ClusterProtection().settings(settings).algorithm(algorithm));
-            member.handshakeThread = newThread(MS_NS);
-            member.signatureThread = newThread(MS_NS / 10);
+            member.handshakeThread = newThread(MS_NS, warmUpNs);
+            member.signatureThread = newThread(MS_NS / 10, 0);
             members.add(member);
             return member.protection;
         });
@@ -170,9 +173,9 @@ final class CertificateCluster implements AutoCloseable
         return packet;
     }
 
-    private Executor newThread(final long taskNs)
+    private Executor newThread(final long taskNs, final long delayNs)
     {
-        final MutableLong busyUntilNs = new MutableLong();
+        final MutableLong busyUntilNs = new MutableLong(nodes.network().nowNs() + delayNs);
         return task ->
         {
             final long nowNs = nodes.network().nowNs();

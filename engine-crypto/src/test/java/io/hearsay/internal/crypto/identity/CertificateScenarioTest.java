@@ -151,6 +151,37 @@ class CertificateScenarioTest
         assertEquals(0, cluster.nodes.sum(CounterDescriptor.IDS_RENEWED));
     }
 
+    /** A new JVM with little CPU needs seconds for its first handshake. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1_400, 1_900, 2_500, 4_000})
+    void shouldNotFoundClusterWhileOwnHandshakesAreSlow(final int warmUpMs)
+    {
+        cluster.start(2).nodes.run(5 * SECOND_NS);
+        final SimulatedNode seed = addOnlySeed(warmUpMs * MS_NS);
+
+        cluster.nodes.runUntil(seed.agent().state().table::isComplete, 20 * SECOND_NS);
+
+        assertNotEquals(0, cluster.livePeers(2));
+        cluster.nodes.run(5 * SECOND_NS);
+        cluster.nodes.assertNoErrors();
+    }
+
+    @Test
+    void shouldFoundClusterSoonAfterSlowFirstHandshake()
+    {
+        final SimulatedNode seed = addOnlySeed(3 * SECOND_NS);
+
+        cluster.nodes.runUntil(seed.agent().state().table::isComplete, 5_500 * MS_NS);
+    }
+
+    private SimulatedNode addOnlySeed(final long warmUpNs)
+    {
+        cluster.warmUpNs = warmUpNs;
+        final SimulatedNode seed = cluster.add(cluster.ca.issue("seed"), cluster.ca);
+        cluster.nodes.nodes().forEach(node -> node.discover(seed.address()));
+        return seed;
+    }
+
     @Test
     void shouldReplaceKeysHourlyWithoutLoss()
     {

@@ -116,7 +116,7 @@ public final class CertificatePolicy implements SecurityPolicy
     @Override
     public boolean isAdmitting()
     {
-        return keyExchange.barrier().hasHeldRecently();
+        return keyExchange.barrier().isAdmitting();
     }
 
     @Override

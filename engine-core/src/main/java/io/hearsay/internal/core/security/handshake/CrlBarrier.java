@@ -37,11 +37,18 @@ public final class CrlBarrier
     private final Long2ObjectHashMap<Held> heldById = new Long2ObjectHashMap<>();
     private final Int2ObjectHashMap<Held> heldBySeed = new Int2ObjectHashMap<>();
 
-    /** The wait for other nodes. It ends before a node without seeds concludes that it is alone. */
+    /** The time after which a node without seeds concludes that it is alone. The barrier opens before that. */
     private final long contactTimeoutNs;
 
     private final long peerTimeoutNs;
     private long heldNs;
+
+    /**
+     * The time that this node has spent on its own part of handshakes, which is seconds in a new JVM with little CPU.
+     * It extends the wait for other nodes, but only up to a limit, because any sender can cause that work.
+     */
+    private long busyNs;
+    private long busySinceNs = CycleClock.NEVER;
     private boolean isOpen;
 
     private static final class Held
@@ -60,7 +67,7 @@ public final class CrlBarrier
         this.credentials = credentials;
         this.sender = sender;
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
-        contactTimeoutNs = Math.min(2 * env.settings().get(EngineOption.PROBE_INTERVAL), peerTimeoutNs) / 4 * 3;
+        contactTimeoutNs = Math.min(2 * env.settings().get(EngineOption.PROBE_INTERVAL), peerTimeoutNs);
     }
 
     /** Returns true if a node with a session may not become a peer yet, and asks it for its CRLs. */
@@ -94,10 +101,11 @@ public final class CrlBarrier
         return !isOpen;
     }
 
-    /** Returns true while a node that was held may be about to become a peer. */
-    public boolean hasHeldRecently()
+    /** Returns true while a node that was held may be about to become a peer, or others have had too little time. */
+    public boolean isAdmitting()
     {
-        return clock.nowNs() - heldNs < peerTimeoutNs;
+        return clock.nowNs() - heldNs < peerTimeoutNs ||
+            clock.nowNs() < clock.firstCycleNs() + contactTimeoutNs + busyNs;
     }
 
     /**
@@ -123,6 +131,7 @@ public final class CrlBarrier
             return 0;
         }
 
+        measureBusyTime();
         isOpen = isDue();
         heldById.forEach(isOpen ? this::release : this::query);
         if (isOpen)
@@ -135,6 +144,16 @@ public final class CrlBarrier
             timer.arm(clock.nowNs() + QUERY_INTERVAL_NS);
         }
         return 0;
+    }
+
+    private void measureBusyTime()
+    {
+        final boolean isBusy = credentials.pendingCount() > 0;
+        if (isBusy && busySinceNs != CycleClock.NEVER)
+        {
+            busyNs = Math.min(busyNs + clock.nowNs() - busySinceNs, peerTimeoutNs);
+        }
+        busySinceNs = isBusy ? clock.nowNs() : CycleClock.NEVER;
     }
 
     private boolean isDue()
@@ -152,8 +171,9 @@ public final class CrlBarrier
         // The wait begins with the first response, because discovery may have returned the seeds late.
         final long sinceNs = seeds.isEmpty() && discovery.hasConclusiveResult() ? clock.firstCycleNs() :
             seeds.stream().filter(Objects::nonNull).mapToLong(seed -> seed.respondedNs).min().orElse(CycleClock.NEVER);
-        return timer.await(
-            sinceNs == CycleClock.NEVER ? seedDeadlineNs : Math.min(sinceNs, seedDeadlineNs) + contactTimeoutNs);
+        final long deadlineNs =
+            sinceNs == CycleClock.NEVER ? seedDeadlineNs : Math.min(sinceNs, seedDeadlineNs) + contactTimeoutNs / 4 * 3;
+        return timer.await(deadlineNs + busyNs);
     }
 
     private void query(final long nodeId, final Held held)
