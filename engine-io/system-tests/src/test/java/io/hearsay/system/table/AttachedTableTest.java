@@ -473,6 +473,42 @@ class AttachedTableTest extends PollingFixture
             .filter(member -> ((MemberSnapshot)member).entry().is(MemberEntry.ATTACHED)).map(Member::name).toList());
     }
 
+    /** The write is offered before the removal, but the paused engine gives it a later version. */
+    @Test
+    void shouldRestoreAWriteToAnUnsyncedEngineWithItsActualVersion()
+    {
+        final Hearsay service = service("service");
+        restartInIsolation(true);
+        host("engine-2").suspend(ofMillis(500));
+        service.table(TABLE).putEphemeral("own", "up");
+        simulation.run(ofMillis(100));
+        remote.remove("own");
+        simulation.run(ofSeconds(1));
+
+        restartInIsolation(true);
+        recover(service);
+
+        assertEquals("up", remote.get("own"));
+    }
+
+    @Test
+    void shouldNotRestoreAValueThatWasRemovedOnAnUnsyncedEngine()
+    {
+        final Hearsay service = service("service");
+        final Hearsay sibling = service("sibling");
+        restartInIsolation(true);
+        service.table(TABLE).putEphemeral("own", "up");
+        service.table(TABLE).putEphemeral("kept", "up");
+        simulation.run(ofMillis(100));
+        sibling.table(TABLE).remove("own");
+        simulation.run(ofMillis(100));
+
+        restartInIsolation(true);
+        recover(service);
+
+        assertEquals(Map.of("fixed", "1", "kept", "up"), remote.entries(""));
+    }
+
     @Test
     void shouldRestoreEntriesWhenNoReplicaHasSurvived()
     {

@@ -150,10 +150,29 @@ public final class TableRecovery implements ConnectionListener
             final boolean isRestart = lost.engineGeneration() != next.engineGeneration();
             last = isRestart ? new LastReplica(lost, host) : null;
         }
+        else
+        {
+            verifyWritesOfRecovery(lost);
+        }
         startPosition = next.main.publishedPosition();
         cursor = owned.size();
         state = State.SYNCING;
         onConnected(next);
+    }
+
+    /** Only the replica of an engine that has ended during a recovery shows what became of the writes to it. */
+    private void verifyWritesOfRecovery(final ClientConnection lost)
+    {
+        final long published = lost.main.publishedPosition();
+        for (int i = owned.size() - 1; i >= 0; i--)
+        {
+            final Entry entry = owned.get(i);
+            if (entry.position > startPosition && entry.position <= published &&
+                !verify(entry, lost.view.stampReader(), false))
+            {
+                owned.remove(entry.buffer);
+            }
+        }
     }
 
     /** Performs a bounded step, and wakes the waiting threads if it has finished a recovery. */
