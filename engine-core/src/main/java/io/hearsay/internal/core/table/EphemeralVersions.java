@@ -15,6 +15,8 @@ final class EphemeralVersions
     /** The takeovers of one value span at most this many microseconds, about as much as clocks differ anyway. */
     private static final long MAX_SPAN = 1_024 * STEP;
 
+    private static final int REWRITES_IN_FLIGHT = 4;
+
     private EphemeralVersions()
     {
     }
@@ -23,6 +25,15 @@ final class EphemeralVersions
     static long after(final long version)
     {
         return (version & -STEP) + STEP;
+    }
+
+    /**
+     * Returns the lowest version of a plain write that follows another node's entry. If the writer's clock is behind,
+     * only this lead defeats the rewrites that it has not received. It is small, because a busy key accumulates it.
+     */
+    static long afterRewrites(final long stored)
+    {
+        return after(stored) + REWRITES_IN_FLIGHT * STEP;
     }
 
     /**

@@ -67,6 +67,23 @@ class SharedKeyTest extends SimulatedFixture
         assertTakenOver(tables, "a");
     }
 
+    /** The step of its clock makes the owner change its ID, and write its value again before the put arrives. */
+    @Test
+    void shouldKeepAPutFromASlowClockWhileTheOwnerRewritesItsValue()
+    {
+        host("c").clock().jumpUs(-5_000_000);
+        simulation.run(ofSeconds(10));
+        get(b.putEphemeral(KEY, "b"));
+        link("b", "c", SimulatedLink.LAN.withDelay(300_000_000, 300_000_000));
+        link("a", "c", SimulatedLink.LAN.withDelay(300_000_000, 300_000_000));
+
+        observer.put(KEY, "plain");
+        host("b").clock().jumpUs(-2_000_000);
+
+        simulation.run(ofSeconds(15));
+        List.of(a, b, observer).forEach(table -> assertEquals("plain", table.get(KEY)));
+    }
+
     @Test
     void shouldShowTheRemainingValueOnceTheWithdrawalIsConfirmed()
     {
