@@ -200,7 +200,7 @@ public final class AddressBook
         rejectedCount = 0;
         handleByMemberAddress.clear();
         final Set<String> advertised = new HashSet<>(selection.expected());
-        final Set<String> listedMembers = new HashSet<>();
+        final Set<String> listed = new HashSet<>();
         final Set<String> vacated = members.vacatedAddresses();
         for (int i = 0; i < count; i++)
         {
@@ -224,6 +224,7 @@ public final class AddressBook
             }
             if (index < configuredCount)
             {
+                listed.add(raw);
                 peers.discovery().markConfigured(address);
                 silentSeeds.onListed(address, members.isLiveAt(raw), vacated.contains(raw));
             }
@@ -231,16 +232,11 @@ public final class AddressBook
             {
                 handleByMemberAddress.put(raw, address);
             }
-            if (advertised.contains(raw) && index < configuredCount)
-            {
-                listedMembers.add(raw);
-            }
         }
 
         silentSeeds.onListApplied();
         final int unknownCount = discoveryResult.unknownCount() + unusableCount + rejectedCount;
-        members.onDiscovery(
-            listedMembers, discoveryResult.isComplete() && unknownCount == 0 && !discoveryResult.hasLeases());
+        members.onDiscovery(listed, discoveryResult.isComplete() && unknownCount == 0 && !discoveryResult.hasLeases());
         selection.remembered().forEach(this::remember);
         formerAddresses.forEach(this::remember);
         return changes + peers.discovery().endUpdate(discoveryResult, unusableCount);

@@ -209,6 +209,22 @@ class MinorityTest extends HostsFixture
         assertEquals(List.of("n0"), oldestNames());
     }
 
+    /** The packets of the seed come from another address, as behind a NAT, but discovery still lists the seed. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldCountAListedSeedThatIsReachedAtAnotherAddress(final int index)
+    {
+        startCluster(3);
+        hosts.get(0).transport().move(addresses.get(10));
+        simulation.run(ofSeconds(15));
+        network.partition(List.of(addresses.get(1)), List.of(addresses.get(2)));
+        simulation.run(ofSeconds(3));
+
+        cutOff(index);
+
+        assertFails(NotConfirmedException.class, write(index));
+    }
+
     @Test
     void shouldCountASeedThatHasMovedToAnUnlistedAddress()
     {
