@@ -200,6 +200,7 @@ public final class AddressBook
         rejectedCount = 0;
         handleByMemberAddress.clear();
         final Set<String> advertised = new HashSet<>(selection.expected());
+        final Set<String> known = members.addresses().all();
         final Set<String> listed = new HashSet<>();
         final Set<String> vacated = members.vacatedAddresses();
         for (int i = 0; i < count; i++)
@@ -224,13 +225,16 @@ public final class AddressBook
             }
             if (index < configuredCount)
             {
-                listed.add(raw);
                 peers.discovery().markConfigured(address);
                 silentSeeds.onListed(address, members.isLiveAt(raw), vacated.contains(raw));
             }
             if (advertised.contains(raw))
             {
                 handleByMemberAddress.put(raw, address);
+            }
+            if (known.contains(raw) && index < configuredCount)
+            {
+                listed.add(raw);
             }
         }
 

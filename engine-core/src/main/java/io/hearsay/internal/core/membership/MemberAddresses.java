@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 import io.hearsay.internal.core.env.CycleClock;
@@ -96,6 +97,12 @@ public final class MemberAddresses
     {
         rotation++;
         isChanged |= isIncomplete;
+    }
+
+    /** Returns the addresses of all known members, including those that are not probed. */
+    public Set<String> all()
+    {
+        return registry.all().stream().map(KnownMember::address).collect(Collectors.toSet());
     }
 
     /**

@@ -214,7 +214,7 @@ public final class Members
         return witnesses;
     }
 
-    /** Records the addresses that discovery lists, and whether all of its lookups have succeeded. */
+    /** Records the members' addresses that discovery lists, and whether all of its lookups have succeeded. */
     public void onDiscovery(final Set<String> listedAddresses, final boolean isComplete)
     {
         if (missing.onDiscovery(listedAddresses, isComplete))
