@@ -153,6 +153,6 @@ class DirectoryLossTest
     {
         Await.until(() -> !errors.isEmpty(), "the report");
         assertTrue(errors.get(0).getMessage().startsWith("Engine file " + path), errors::toString);
-        assertEquals(1, engine.counter("directory-lost"));
+        Await.until(() -> engine.counter("directory-lost") == 1, "the gauge to be set");
     }
 }
