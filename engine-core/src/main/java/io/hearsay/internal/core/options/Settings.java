@@ -118,6 +118,15 @@ public final class Settings
         return Math.min(MAX_ACK_WINDOWS, getInt(EngineOption.LOG_LENGTH) / LOG_LENGTH_PER_ACK_WINDOW);
     }
 
+    /**
+     * Returns the time that a starting node waits for contact from other nodes. Members that knew its address before a
+     * restart probe it once per <code>probeInterval</code>.
+     */
+    public long contactTimeoutNs()
+    {
+        return Math.min(2 * get(EngineOption.PROBE_INTERVAL), get(EngineOption.PEER_TIMEOUT));
+    }
+
     private void requirePowerOfTwo(final EngineOption option)
     {
         final long value = get(option);

@@ -67,7 +67,7 @@ public final class CrlBarrier
         this.credentials = credentials;
         this.sender = sender;
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
-        contactTimeoutNs = Math.min(2 * env.settings().get(EngineOption.PROBE_INTERVAL), peerTimeoutNs);
+        contactTimeoutNs = env.settings().contactTimeoutNs();
     }
 
     /** Returns true if a node with a session may not become a peer yet, and asks it for its CRLs. */
