@@ -12,14 +12,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import io.hearsay.Codec;
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.NotConfirmedException;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.Table;
+import io.hearsay.Topic;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.member.MemberSnapshot;
@@ -180,6 +183,28 @@ class AttachedTableTest extends PollingFixture
         calls.get(0).complete(null);
         await(() -> calls.size() == 2, "the second call");
         calls.get(1).complete(null);
+    }
+
+    @Test
+    void shouldNameTheSyncIfAWaitingListenerSlowsItsPublishers()
+    {
+        final Hearsay service = service("service");
+        final List<byte[]> received = new ArrayList<>();
+        service.topic("bulk", Codec.bytes()).subscribe(message -> received.add(message.value()));
+        restartInIsolation(true);
+        final Topic<byte[]> bulk = engine.topic("bulk", Codec.bytes());
+        int count = 0;
+        for (int i = 0; i < 3_000 && !hasWarning(Warning.Code.SLOW_LISTENER); i++)
+        {
+            count += bulk.tryPublish(new byte[16_000]) ? 1 : 0;
+            simulation.run(ofMillis(10));
+        }
+
+        final String notices = service.health().notices().toString();
+        assertTrue(notices.contains("is waiting for the initial sync"), notices);
+        assertFalse(notices.contains("cannot keep up"), notices);
+        recover(service);
+        assertEquals(count, received.size());
     }
 
     @Test

@@ -257,9 +257,8 @@ public final class Subscriptions implements MessageHandler
             if (nowNs - slowSinceNs >= REPORT_AFTER_NS)
             {
                 context.conditions().raise(new Warning(Warning.Code.SLOW_LISTENER,
-                    "This node is asking the publishers to slow down, because " + example.mailbox + (hasOthers ?
-                    " and other listeners cannot keep up. Speed them up, or let them skip messages." :
-                    " cannot keep up. Speed it up, or let it skip messages.")));
+                    "This node is asking the publishers to slow down, because " + example.mailbox +
+                    explainSlowness(example, hasOthers)));
             }
         }
         else if (isSlow && nowNs - slowUntilNs >= MAX_BREAK_NS)
@@ -267,6 +266,16 @@ public final class Subscriptions implements MessageHandler
             isSlow = false;
             context.conditions().clear(Warning.Code.SLOW_LISTENER, 0);
         }
+    }
+
+    private static String explainSlowness(final TopicSubscription example, final boolean hasOthers)
+    {
+        if (example.isAwaitingTables())
+        {
+            return " is waiting for the initial sync of the restarted engine. Check that engine's health.";
+        }
+        return hasOthers ? " and other listeners cannot keep up. Speed them up, or let them skip messages." :
+            " cannot keep up. Speed it up, or let it skip messages.";
     }
 
     public void clear()

@@ -449,6 +449,11 @@ public final class TopicSubscription
         }
     }
 
+    boolean isAwaitingTables()
+    {
+        return isAwaitingTables;
+    }
+
     /** Makes space in the mailbox if necessary, and returns false if the run is not to be queued. */
     private boolean admit(final boolean isOneWay)
     {
