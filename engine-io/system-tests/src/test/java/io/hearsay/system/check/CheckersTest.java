@@ -112,6 +112,32 @@ class CheckersTest
     }
 
     @ParameterizedTest
+    @CsvSource({ "true, 54, 48, 0", "true, 54, 59, 0", "false, 54, 48, 2", "true, 2, 6, 2", "true, 54, 100, 2" })
+    void shouldAcceptBacklogOfClientOnlyAroundALongSyncOnABusyMachine(
+        final boolean isBusy, final int readySecond, final int warningSecond, final int violationCount)
+    {
+        final History real = new History(Duration.ofSeconds(5));
+        final NodeHistory.Setup setup = new NodeHistory.Setup(null, false, null, NodeHistory.Sizes.DEFAULT);
+        final NodeHistory publisher = real.addNode("publisher", 0, setup);
+        final NodeHistory engine = real.addNode("engine", 0, setup);
+        engine.onKilled(SECOND_NS);
+        final NodeHistory successor = real.addNode("successor", SECOND_NS, setup);
+        successor.addNodeId(B);
+        successor.onReady(readySecond * SECOND_NS);
+        final ClientHistory client = real.addClient(ClientHistory.Mode.TYPED, List.of(engine, successor));
+        client.add(warningSecond * SECOND_NS, Kind.ERROR, "CALLBACK_DELAYED: behind");
+        publisher.errors.add(new NodeHistory.ErrorReport(
+            warningSecond * SECOND_NS, new Warning(Warning.Code.LIMITED_BY_LISTENER, B, "")));
+        real.busyPeriods.add(new Interval(0, (isBusy ? 200 : 1) * SECOND_NS));
+
+        final List<Rule> broken = new ArrayList<>();
+        new ClientChecker(real, client, violation -> broken.add(violation.rule())).check();
+        new SilenceChecker(real, violation -> broken.add(violation.rule())).check();
+        broken.retainAll(List.of(Rule.NEEDLESS_CLIENT_ERROR, Rule.NEEDLESS_WARNING));
+        assertEquals(violationCount, broken.size());
+    }
+
+    @ParameterizedTest
     @CsvSource({"15, 10, false", "15, 9, true", "15, 20, true", "8, 10, true"})
     void shouldAcceptRejectionByClientOnlyIfItsEngineIsAbsentForMaxBlockTime(
         final int downtimeSeconds, final int errorSecond, final boolean isNeedless)

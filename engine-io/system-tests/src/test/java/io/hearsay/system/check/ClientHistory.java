@@ -136,6 +136,14 @@ public final class ClientHistory
         return engines;
     }
 
+    /** Returns the periods in which the listeners have built up a backlog, because a restarted engine was syncing. */
+    Stream<Interval> longWaitsForSync()
+    {
+        return mode != Mode.TYPED ? Stream.empty() : engines.stream().skip(1)
+            .map(engine -> new Interval(engine.startNs(), Math.min(engine.readyNs(), engine.endNs())))
+            .filter(sync -> sync.lengthNs() >= Timeouts.STALL_NS);
+    }
+
     /** Returns the latest node that had started in the client's directory at a time, or else the first node. */
     NodeHistory engineAt(final long timeNs)
     {
