@@ -182,9 +182,12 @@ class IsolationCheck
         a.call("probe bulk " + bulkRate + " " + bulkLength);
     }
 
+    /** The gauge shows a shortage of CPU time instead while the machine is briefly saturated. */
     private void assertLimited(final LimitCause cause)
     {
-        assertEquals(cause, LimitCause.of(a.number("probe limit")));
+        assertTrue(
+            RealTime.await(() -> LimitCause.of(a.number("probe limit")) == cause, DURATION),
+            () -> "Expected the limit " + cause + ", but the notices are " + a.call("probe notices"));
     }
 
     private void assertReceiptsBelow(final int figure, final long maxDelayMs)
