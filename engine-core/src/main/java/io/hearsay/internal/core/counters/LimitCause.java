@@ -4,7 +4,7 @@ package io.hearsay.internal.core.counters;
 public enum LimitCause
 {
     NONE("none", ""),
-    LISTENER("listener", "Its listener cannot keep up. Speed it up, or let it skip messages"),
+    LISTENER("listener", "Its listener is too slow, or is waiting for a sync. That member's log has the details"),
     READER("reader", "Its listeners, clients or journal do not read fast enough. Its log names them"),
     LINK("link", "Its network link is too slow for the traffic. Check that link, publish less, or increase " +
         "hearsay.logLength if the link has a long round-trip time"),

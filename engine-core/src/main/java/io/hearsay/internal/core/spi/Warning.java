@@ -105,7 +105,7 @@ public final class Warning extends IllegalStateException
         // Limits on publishing, by the cause at the limiting member
         LIMITED_BY_LISTENER(Kind.NOTICE, Level.WARNING,
             "A member's listener limits the publishing rate.",
-            "Speed the listener up, or let it skip messages."),
+            "Look for `SLOW_LISTENER` in that member's log."),
         LIMITED_BY_READER(Kind.NOTICE, Level.WARNING,
             "A member's client or journal limits the publishing rate.",
             "Poll more often, or check the disk of that member."),
@@ -167,7 +167,7 @@ public final class Warning extends IllegalStateException
             "Correct the cause that the message names."),
         SLOW_LISTENER(Kind.NOTICE, Level.WARNING,
             "A listener slows its publishers down, or a direct callback delays the engine.",
-            "Speed the callback up, or let it skip messages."),
+            "Speed the callback up, or let it skip messages. If it is waiting for a sync, check the engine's health."),
         CALLBACK_DELAYED(Kind.NOTICE, Level.WARNING,
             "A callback is blocked or more than 5 s behind, but delays nothing else.",
             "Take a thread dump, and remove the blocking call."),
